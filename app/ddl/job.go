@@ -81,7 +81,8 @@ func (d *Runner) commitStaged(s *sql.Attach) *tx.Reject {
 		if !ok {
 			return dml.DefinitionChanged(def.Name)
 		}
-		if rej := d.adoptLoad(l, def, uniques, hintRewrite, func() *tx.Reject { return nil }); rej != nil {
+		checked := func() *tx.Reject { return nil } // by the steps
+		if rej := d.adoptLoad(l, def, uniques, hintRewrite, checked); rej != nil {
 			return rej
 		}
 	}

@@ -125,9 +125,9 @@ const (
 // Progress is the result of a step.
 type Progress struct {
 	State    JobState
-	Affected int64 // rows that the statement affects, among those that the step processed
-	Total    int64 // rows that the statement affects so far
-	Written  int64 // rows that the step wrote to the load
+	Affected int64  // rows that the statement affects, among those that the step processed
+	Total    int64  // rows that the statement affects so far
+	Written  int64  // rows that the step wrote to the load
 	Table    uint32 // of the load, or 0
 	// Replaces is the table whose storage the load will replace, if the step began such a job.
 	Replaces uint32

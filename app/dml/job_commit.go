@@ -171,4 +171,3 @@ func (l *Load) relation(s *writeset.State) *replicated.Relation {
 	s.Budget.Charge(rel.OpenWork, 0)
 	return rel
 }
-

@@ -55,12 +55,11 @@ func (r *step) insertNext(limit int) *tx.Reject {
 	if r.job.scanned {
 		return nil
 	}
-	d := &r.p.drivers[r.job.driver]
-	rows, rej := r.readDriver(d, limit)
+	source, rej := r.nextSource(limit)
 	if rej != nil {
 		return rej
 	}
-	answer, rej := r.query(replaceAt(r.p.source, d.path, rows))
+	answer, rej := r.query(source)
 	if rej != nil {
 		return rej
 	}
@@ -122,10 +121,15 @@ func (r *step) readDriver(d *driver, limit int) (plan.Node, *tx.Reject) {
 		rows, rej := r.readLog(def, limit)
 		return scanned(scan, rows), rej
 	}
-	log := r.l.log(r.s, logInputs+slices.Index(job.inputs, def.ID))
-	rows, last, more := readSnapshot(r.s.Overlay(units.RowsOf(def)), log, job.cursor, limit)
-	job.cursor, job.scanned = last, !more
-	return scanned(scan, r.decodeAll(def.ID, rows)), nil
+	return scanned(scan, r.readTable(def, limit)), nil
+}
+
+// readTable returns the next rows of an input, as they were at the job's first step.
+func (r *step) readTable(def *catalog.Relation, limit int) [][]value.Datum {
+	log := r.l.log(r.s, logInputs+slices.Index(r.job.inputs, def.ID))
+	rows, last, more := readSnapshot(r.s.Overlay(units.RowsOf(def)), log, r.job.cursor, limit)
+	r.job.cursor, r.job.scanned = last, !more
+	return r.decodeAll(def.ID, rows)
 }
 
 // readLog returns the next rows of a stream, among those that it had at the job's first step.

@@ -169,10 +169,12 @@ func (p *program) read(cat *catalog.Catalog, patch bool) string {
 	case key != nil:
 		return "It changes a single row."
 	case rescans:
-		return "It reads its target table in a subquery or a join."
+		return readsTarget
 	}
 	return ""
 }
+
+const readsTarget = "It reads its target table in a subquery or a join."
 
 // addGenerated adds the generated columns that depend on named ones.
 func (p *program) addGenerated() {

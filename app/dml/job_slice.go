@@ -1,6 +1,7 @@
 package dml
 
 import (
+	"cmp"
 	"slices"
 
 	"weir/app/table"
@@ -50,10 +51,10 @@ func compileSlices(cat *catalog.Catalog, stmt sql.Statement) (*program, *tx.Reje
 	return p, nil
 }
 
-// checkSlices sets the source and its drivers. It returns the reason if slices could have another
-// effect than the whole statement.
+// checkSlices sets the source, and its drivers unless the target drives it. It returns the reason
+// if slices could have another effect than the whole statement.
 func (p *program) checkSlices(cat *catalog.Catalog) string {
-	info, def := p.stmt.Common(), p.table
+	info, def, rescans := p.stmt.Common(), p.table, false
 	switch {
 	case info.CallsRoutines:
 		return "It calls a routine that executes statements."
@@ -75,24 +76,27 @@ func (p *program) checkSlices(cat *catalog.Catalog) string {
 			return "It has a VALUES list."
 		}
 		p.source = st.Source
+		return p.findDrivers(cat)
 	case *sql.Merge:
 		p.source = st.Source
-	default:
-		p.source = sql.Changed(def, st)
+		reason := p.findDrivers(cat)
+		// The target drives an inner join too, but not in the order of the source.
+		if p.drivers = slices.DeleteFunc(p.drivers, func(d driver) bool {
+			scan, ok := d.node.(*plan.Scan)
+			return ok && scan.Relation == def.ID
+		}); len(p.drivers) == 0 {
+			return cmp.Or(reason, notLinear)
+		}
+		return ""
+	case *sql.Update:
+		rescans = st.Rescans
+	case *sql.Delete:
+		rescans = st.Rescans
 	}
-	reason := p.findDrivers(cat)
-	// Either side of an inner join is a driver. Only the target gives each of its rows to one slice.
-	// A MERGE notices if two have it, and needs the order of its source.
-	_, inserts := p.stmt.(*sql.Insert)
-	_, merges := p.stmt.(*sql.Merge)
-	p.drivers = slices.DeleteFunc(p.drivers, func(d driver) bool {
-		scan, ok := d.node.(*plan.Scan)
-		return !inserts && merges == (ok && scan.Relation == def.ID)
-	})
-	if reason == "" && len(p.drivers) == 0 {
-		return notLinear
+	if p.source = sql.Changed(def, p.stmt); rescans {
+		return readsTarget
 	}
-	return reason
+	return p.checkSource(cat)
 }
 
 // beginSlices starts the logs that keep the inputs of a statement as they are now.
@@ -101,7 +105,11 @@ func (l *Load) beginSlices(s *writeset.State, p *program) *tx.Reject {
 		return nil
 	}
 	chooseDriver(s, l.Job, p.drivers)
-	return l.logInputs(s, plan.Inputs(p.source))
+	inputs := plan.Inputs(p.source)
+	if p.drivers == nil && !slices.Contains(inputs, p.table.ID) { // its condition is false
+		inputs = append(inputs, p.table.ID)
+	}
+	return l.logInputs(s, inputs)
 }
 
 // nextSlice executes the statement for up to limit rows of its driver.
@@ -152,12 +160,11 @@ func (r *step) sourceRows(limit int) ([][]value.Datum, *tx.Reject) {
 	if rej := r.s.MayRead(r.p.source); rej != nil { // the query below lacks the scan of the driver
 		return nil, rej
 	}
-	d := &r.p.drivers[r.job.driver]
-	driven, rej := r.readDriver(d, limit)
+	source, rej := r.nextSource(limit)
 	if rej != nil {
 		return nil, rej
 	}
-	found, rej := r.query(replaceAt(r.p.source, d.path, driven))
+	found, rej := r.query(source)
 	if rej != nil {
 		return nil, rej
 	}
@@ -168,6 +175,16 @@ func (r *step) sourceRows(limit int) ([][]value.Datum, *tx.Reject) {
 		found.Rows[i] = vals[:len(found.Visible)]
 	}
 	return found.Rows, nil
+}
+
+// nextSource returns the source over the next rows of its driver.
+func (r *step) nextSource(limit int) (plan.Node, *tx.Reject) {
+	if r.p.drivers == nil {
+		return r.replaceScans(r.readTable(r.p.table, limit)), nil
+	}
+	d := &r.p.drivers[r.job.driver]
+	rows, rej := r.readDriver(d, limit)
+	return replaceAt(r.p.source, d.path, rows), rej
 }
 
 // checkCurrent rejects the rows of a source if those of the target, with which they begin, have

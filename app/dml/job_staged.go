@@ -111,7 +111,7 @@ func RunStaged(
 	if rej != nil {
 		return Progress{}, rej
 	}
-	l, rej := openStaged(s, st.Load, p)
+	l, rej := openStaged(s, st, p)
 	if rej != nil {
 		return Progress{}, rej
 	}
@@ -134,10 +134,11 @@ func RunStaged(
 
 // openStaged returns the load of a staged job that may take another step. p is nil for one with
 // whole statements.
-func openStaged(s *writeset.State, id uint64, p *program) (l *Load, rej *tx.Reject) {
-	var fingerprint [sha256.Size]byte
+func openStaged(s *writeset.State, st *sql.Attach, p *program) (l *Load, rej *tx.Reject) {
+	id, fingerprint := st.Load, [sha256.Size]byte{}
 	if p != nil {
-		fingerprint = p.fingerprint(s)
+		fingerprint = p.fingerprint(s) // of its source and its tables
+		fingerprint = sha256.Sum256(append(fingerprint[:], st.Statement...))
 	}
 	if l = lookupLoad(s, id); l != nil {
 		rej = l.checkOwner(s)
@@ -353,4 +354,3 @@ func (l *Load) use(s *writeset.State, def *catalog.Relation, writes bool) (
 	job.tables = append(job.tables, stagedTable{id: def.ID, fingerprint: fingerprintOf(s, def)})
 	return &job.tables[i], l.startLogging(s, def.ID, logStaged+i)
 }
-

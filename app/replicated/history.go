@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -29,6 +30,16 @@ type History struct {
 	Erased func(id uint32) []Erased
 	// Budget, if metered, is charged for each batch read, and limits the size of a result.
 	Budget *batch.Budget
+}
+
+// Offsets implements engine.Offsets.
+func (h History) Offsets(id uint32) (first, next int64) {
+	if rel := h.Relation(id); rel != nil {
+		if log := h.Log(units.Log(cmp.Or(rel.Def.Of, id))); log != nil {
+			return int64(log.Kept().Offset), int64(log.Next())
+		}
+	}
+	return 0, 0
 }
 
 // Rows implements engine.History.

@@ -64,6 +64,11 @@ func (x *State) liveIndexes() map[uint32][]*catalog.Index {
 // Indexes returns the fully backfilled indexes of a relation, in id order.
 func (s *Snapshot) Indexes(relation uint32) []*catalog.Index { return s.indexes[relation] }
 
+// Satisfied implements engine.Constraints.
+func (s *Snapshot) Satisfied(table uint32) bool {
+	return s.Reader(units.KindMeta).Get(units.ValidationKey(table)) == nil
+}
+
 // Key returns the key columns with which readers may narrow a scan of the relation. In protocol
 // version 1 it returns none, because verifiers of that release accept only proofs based on complete
 // keys.

@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"bytes"
 	"slices"
 
 	"weir/stream/state"
@@ -38,30 +39,40 @@ func Unpatch(stored []byte) (value []byte, changed bool) {
 }
 
 // Patched is a state.Reader of a tree with a patch applied. It records what it reads of the tree.
+// Neither may change while it is used.
 type Patched struct {
 	Base  *Overlay
 	Patch *Overlay // may be nil
 
 	Read    [][]byte // the keys that were looked up, and that the patch does not have
 	Scanned bool
+
+	last state.Change // the last lookup, which writers repeat
 }
 
 // ProbeSorted implements state.Reader.
 func (p *Patched) ProbeSorted(keys [][]byte, visit func(i int, value []byte)) {
 	for i, key := range keys {
-		var stored []byte
-		if p.Patch != nil {
-			stored = p.Patch.Get(key)
+		if !bytes.Equal(key, p.last.Key) {
+			p.last = p.lookUp(slices.Clone(key))
 		}
-		value, changed := Unpatch(stored)
-		if !changed {
-			value = p.Base.Get(key)
-		}
-		if stored == nil {
-			p.Read = append(p.Read, slices.Clone(key))
-		}
-		visit(i, value)
+		visit(i, p.last.Value)
 	}
+}
+
+func (p *Patched) lookUp(key []byte) state.Change {
+	var stored []byte
+	if p.Patch != nil {
+		stored = p.Patch.Get(key)
+	}
+	value, changed := Unpatch(stored)
+	if !changed {
+		value = p.Base.Get(key)
+	}
+	if stored == nil {
+		p.Read = append(p.Read, key)
+	}
+	return state.Change{Key: key, Value: value}
 }
 
 // Scan implements state.Reader.
@@ -83,7 +94,8 @@ func (p *Patched) scan(lo, hi []byte, backward bool, visit func(key, value []byt
 	}
 	for size, more := 2, true; more; size = min(2*size, maxChunk) {
 		chunk, from, to := NewOverlay(p.Base), lo, hi
-		if n := 0; p.Patch != nil {
+		n := 0
+		if p.Patch != nil {
 			scan(p.Patch, lo, hi, func(key, stored []byte) bool {
 				if value, changed := Unpatch(stored); changed {
 					chunk.Set(key, slices.Clone(value))
@@ -97,10 +109,8 @@ func (p *Patched) scan(lo, hi []byte, backward bool, visit func(key, value []byt
 				}
 				return n < size
 			})
-			more = n == size
-		} else {
-			more = false
 		}
+		more = n == size
 		scan(chunk, from, to, func(key, value []byte) bool {
 			continues := visit(key, value)
 			more = more && continues

@@ -18,6 +18,7 @@ type indexes struct{ s *State }
 var _ interface {
 	engine.Indexes
 	engine.Keys
+	engine.Constraints
 	engine.PathRules
 } = indexes{}
 
@@ -36,6 +37,13 @@ func (x indexes) Index(id uint32) state.Reader {
 
 // Key implements engine.Keys.
 func (x indexes) Key(relation uint32) []int { return x.s.Catalog().ByID(relation).Key }
+
+// Satisfied implements engine.Constraints. A light node cannot tell.
+func (x indexes) Satisfied(table uint32) bool {
+	_, light := x.s.Base.(Remote)
+	return !light && x.s.DeferredChecks == nil &&
+		x.s.System(units.KindMeta).Get(units.ValidationKey(table)) == nil
+}
 
 // ExtendedPaths implements engine.PathRules.
 func (x indexes) ExtendedPaths() bool { return x.s.X.Rules.Supports(feature.AccessPaths) }

@@ -102,7 +102,7 @@ func (p *prepared) retryLarge(
 	if !dml.TooLarge(tx.AsReject(refused)) {
 		tag, err := s.retryInBulk(ctx, b, one, refused, out)
 		if rejected(err, "54000") && slices.ContainsFunc(dml.JobInputs(b.stmt), catalog.IsTemporary) {
-			return s.retryStaged(ctx, b, one, err, out) // their rows did not fit into its text
+			return p.retryStaged(ctx, b, args, one, err, out) // their rows did not fit into its text
 		}
 		return tag, err
 	}
@@ -115,6 +115,12 @@ func (p *prepared) retryLarge(
 		return s.runScript(ctx, b, one, sc, out)
 	}
 	tag, err := s.retryInBulk(ctx, b, one, refused, out)
+	// If its triggers have used up the work, they would do so in a narrowed statement too.
+	if rejected(err, "54000") && b.stmt.Common().Routines && len(dml.JobInputs(b.stmt)) == 0 &&
+		tx.AsReject(refused).Message != table.TooManyRows().Message &&
+		s.checkSlices(b.state, b.stmt) == nil {
+		return p.retryStaged(ctx, b, args, one, err, out)
+	}
 	// Jobs and loads also refuse a role that is under policies, or has privileges only on columns.
 	if _, full := s.Sender.(BulkSender); rejected(err, "54000", "0A000", "42501") && full &&
 		!isDDL(b.stmt) && !s.validatesLargeWrites() {
@@ -125,15 +131,17 @@ func (p *prepared) retryLarge(
 		return s.runScript(ctx, b, one, sc, out)
 	}
 	if rejected(err, "54000") {
-		return s.retryStaged(ctx, b, one, err, out)
+		return p.retryStaged(ctx, b, args, one, err, out)
 	}
 	return tag, err
 }
 
 // retryStaged executes a statement that no faster way has been able to, or else returns refused.
-func (s *session) retryStaged(
-	ctx context.Context, b *bound, one bufferedStatement, refused error, out pgwire.RowWriter,
+func (p *prepared) retryStaged(
+	ctx context.Context, b *bound, args []value.Datum, one bufferedStatement, refused error,
+	out pgwire.RowWriter,
 ) (string, error) {
+	s := p.s
 	st, inserts := b.stmt.(*sql.Insert)
 	_, merges := b.stmt.(*sql.Merge)
 	// Without triggers, a job of another kind does all that a staged one can.
@@ -147,8 +155,9 @@ func (s *session) retryStaged(
 		return commandTag(b.stmt, n), err
 	}
 	if inserts {
+		text, _ := inlineParams(p, args) // it has succeeded for one
 		return s.withinTxn(ctx, func() (string, error) {
-			return s.stageSelect(ctx, b, one, cmp.Or(err, refused), out)
+			return s.stageSelect(ctx, b, text, cmp.Or(err, refused), out)
 		})
 	}
 	return "", cmp.Or(err, refused)

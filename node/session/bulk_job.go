@@ -44,9 +44,9 @@ type job struct {
 	change *tableChange // of the statement in its transaction, or nil
 	path   []string
 	patch  bool
-	checks bool  // its steps check the parents of the complete load
-	opened bool  // the load may exist
-	rows   int64 // that the statement affects so far
+	checks bool   // its steps check the parents of the complete load
+	opened bool   // the load may exist
+	rows   int64  // that the statement affects so far
 	table  uint32 // whose rows the load holds, once a step has told
 
 	// See bulk_staged.go.

@@ -107,12 +107,12 @@ func (s *session) loadSelect(
 // stageSelect is loadSelect for an INSERT with ON CONFLICT or triggers, which a staged job executes
 // with the rows.
 func (s *session) stageSelect(
-	ctx context.Context, b *bound, one bufferedStatement, refused error, out pgwire.RowWriter,
+	ctx context.Context, b *bound, text string, refused error, out pgwire.RowWriter,
 ) (string, error) {
 	st := b.stmt.(*sql.Insert)
 	def := b.state.Catalog().ByID(st.Target)
 	sel := &selectLoad{Source: withoutDefaults(st.Source, st.Named)}
-	lo, hi, ok := sql.InsertSource(one.Text)
+	lo, hi, ok := sql.InsertSource(text)
 	if !ok || plan.Draws(sel.Source) || !s.inOptimisticTxn() {
 		return "", refused
 	}
@@ -126,7 +126,7 @@ func (s *session) stageSelect(
 	if err != nil {
 		return "", err
 	}
-	in, err := s.newRowsInsert(state, one.Text[:lo], one.Text[hi:], def, named)
+	in, err := s.newRowsInsert(state, text[:lo], text[hi:], def, named)
 	if err != nil {
 		return "", refused
 	}
@@ -138,7 +138,8 @@ func (s *session) stageSelect(
 	if err := out.Notice(evaluatedHere); err != nil {
 		return "", err
 	}
-	n, err := s.insertRowsStaged(ctx, in, func(l *bulkLoad) error { return sel.addRows(ctx, l, a) }, out)
+	fill := func(l *bulkLoad) error { return sel.addRows(ctx, l, a) }
+	n, err := s.insertRowsStaged(ctx, in, fill, out)
 	return commandTag(st, n), err
 }
 

@@ -208,7 +208,8 @@ func (j *job) sendStatements(ctx context.Context, w Write) error {
 	size := newStepSizer(state.TxLimits().Work)
 	for steps, lo := int64(0), 0; lo < len(w.Statements); {
 		hi, bytes := lo+1, len(w.Statements[lo])
-		for end := min(len(w.Statements), lo+size.rows, lo+state.TxLimits().Operations/2); hi < end; hi++ {
+		end := min(len(w.Statements), lo+size.rows, lo+state.TxLimits().Operations/2)
+		for ; hi < end; hi++ {
 			if bytes += len(w.Statements[hi]) + operationBytes; bytes > stepTextBytes {
 				break
 			}
@@ -252,4 +253,3 @@ func (j *job) commitWrite(ctx context.Context, w Write) (Write, error) {
 	w.LocalRun = &LocalRun{Digests: [][]byte{nil}, Began: w.LocalRun.Began, Work: t.Work()}
 	return w, nil
 }
-

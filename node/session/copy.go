@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"weir/app/tx"
 	"weir/node/pgcatalog"
@@ -104,7 +105,8 @@ func (p *prepared) copyIn(
 		return "", err
 	case complete:
 		tag, err := p.copyAsInserts(ctx, st, load, data, out)
-		if rej := tx.AsReject(err); rej == nil || rej.SQLState != "54000" || staged == nil {
+		if rej := tx.AsReject(err); rej == nil || !strings.HasPrefix(rej.SQLState, "54") ||
+			staged == nil {
 			return tag, withCopyHint(now, st, err)
 		}
 		more = func() ([]byte, error) { return nil, pgwire.ErrCopyDone }

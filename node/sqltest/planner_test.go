@@ -30,7 +30,19 @@ INSERT INTO o SELECT i, nullif(i * 7919 % 1300, 5),
 	CASE WHEN i % 13 > 0 THEN timestamptz '2020-01-01' + i / 3 * interval '1 min' END,
 	CASE WHEN i * 7919 % 1300 % 4 > 0 THEN i % 11 END, nullif(i / 3, 0)
 FROM generate_series(1, 4000) i;
+CREATE TABLE b (room int, during int4range, EXCLUDE USING gist (room WITH =, during WITH &&));
+INSERT INTO b SELECT i % 2, CASE WHEN i % 50 > 0 THEN int4range(i, i + i % 3) END
+FROM generate_series(1, 4000) i;
+INSERT INTO b VALUES (0, '(,2)'), (1, '[4005,)');
+CREATE TABLE d (during numrange, EXCLUDE USING gist (during WITH &&));
+INSERT INTO d SELECT numrange(i, i + 1, (ARRAY['[]', '()'])[i % 2 + 1])
+FROM generate_series(1, 3000) i;
 CREATE SCHEMA flat;
+CREATE TABLE flat.b AS TABLE b;
+CREATE TABLE flat.d AS TABLE d;
+CREATE TABLE flat.s AS SELECT n, weir_offset AS o FROM s;
+CREATE VIEW public.l AS SELECT n, weir_offset AS o FROM s;
+CREATE VIEW flat.l AS TABLE flat.s;
 CREATE TABLE flat.c AS TABLE c;
 CREATE TABLE flat.o AS TABLE o;
 CREATE TABLE results (tag int, line text)`
@@ -69,10 +81,25 @@ var smallQuestions = []string{
 	"SELECT 1 FROM o WHERE id > :k LIMIT :n OFFSET 1",
 	"SELECT id FROM c WHERE id = :k AND EXISTS (SELECT FROM o WHERE amount = :n)",
 	"SELECT count(*) FROM o WHERE at > now() - interval '1 hour'",
+	"SELECT * FROM b WHERE room = :n % 2 AND during && int4range(:k, :k + :n)",
+	"SELECT * FROM b WHERE during @> :k AND room = 1",
+	"SELECT * FROM b WHERE room = 0 AND int4range(NULL, :n) && during",
+	"SELECT * FROM b WHERE room = 1 AND during && int4range(3995 + 2 * :n, NULL)",
+	"SELECT * FROM d WHERE :k + 0.0 <@ during",
+	"SELECT * FROM d WHERE during && numrange(:k, :k + :n, '(]')",
+	"SELECT * FROM d WHERE during && nummultirange(numrange(:k, :k + 1), numrange(:k + 5, :k + 6))",
+	"SELECT id, t FROM (SELECT id, 1 AS t FROM o UNION ALL SELECT id, 2 FROM c WHERE id > :k) u " +
+		"ORDER BY id :d LIMIT :n OFFSET 1",
+	"SELECT c FROM o UNION ALL SELECT region FROM c ORDER BY 1 :d LIMIT :n",
 }
 
 // largeQuestions make the planner try again or give up, or use the interval tree.
 var largeQuestions = []string{
+	"SELECT * FROM b WHERE during && int4range(:k, :k + :n)",
+	"SELECT count(*) FROM b WHERE room = 0 AND (during @> 'empty'::int4range)",
+	"SELECT count(*) FROM b WHERE room = 0 AND during <@ int4range(:k, :k + :n)",
+	"SELECT n FROM l WHERE n % :n = 0 ORDER BY o :d LIMIT :n", // it reads whole batches
+	"SELECT n FROM l WHERE n = :k ORDER BY o DESC LIMIT 2",
 	"SELECT o.id FROM o JOIN c ON c.id = o.c WHERE region < :n ORDER BY o.id :d LIMIT :n",
 	"SELECT o.id FROM o JOIN c ON c.id = o.c WHERE name = 'none' ORDER BY o.id :d LIMIT :n",
 	"SELECT c.id, o.id FROM c FULL JOIN o ON c.id = o.c ORDER BY c.id :d, o.id LIMIT :n",
@@ -98,6 +125,8 @@ func mustAnswer(t *testing.T, c *pgconn.PgConn, text string) string {
 func TestPlannerReadsLittleAndChangesNoResult(t *testing.T) {
 	n := nodetest.Start(t)
 	keyed, flat := nodetest.Connect(t, n.DSN("weir")), nodetest.Connect(t, n.DSN("weir"))
+	mustAnswer(t, keyed, "CREATE STREAM s (n int)")
+	mustAnswer(t, keyed, "INSERT INTO s SELECT generate_series(1, 3000)")
 	mustAnswer(t, keyed, plannerSchema)
 	mustAnswer(t, flat, "SET search_path = flat")
 	r, counts, tag := rand.New(rand.NewPCG(1, 2)), regexp.MustCompile(`\(rows: (\d+)`), 0
@@ -156,6 +185,9 @@ func TestOrdinarySizesWork(t *testing.T) {
 		{"UPDATE big SET v = 2 WHERE i > 0"},
 		{"SELECT sum(v) FROM big", "200002"},
 		{"DISCARD TEMP"},
+		{`CREATE FUNCTION rounds(n int) RETURNS bigint LANGUAGE plpgsql IMMUTABLE AS $$
+			DECLARE s bigint := 0; BEGIN FOR i IN 1..n LOOP s := s + i % 7; END LOOP; RETURN s; END $$`},
+		{"SELECT rounds(700000)", "2100000"},
 		{"CREATE TABLE arrays AS SELECT k, array_agg(nullif(i, 7 * k) ORDER BY i) AS a " +
 			"FROM generate_series(0, 2) k, generate_series(1, 3000) i GROUP BY k"},
 		{

@@ -18,6 +18,7 @@ import (
 //
 //	planner_limit.go      ORDER BY ... LIMIT over joins, subqueries and groups
 //	planner_seek.go       correlated subqueries, and joins on inequalities
+//	planner_overlap.go    && and @> under an EXCLUDE constraint
 //	planner_recursion.go  recursions that follow keys
 //
 // Each step is optional. It gives up after an error or too many rows, and leaves both to the
@@ -49,6 +50,7 @@ func (e *Engine) planned(p plan.Node, env Env) (*Answer, error) {
 		if a := x.firstRows(order, attempts); a != nil {
 			return a, nil
 		}
+		p = limitBranches(order)
 	}
 	return e.Answer(x.reduce(p), env)
 }
@@ -67,7 +69,9 @@ func (e *Engine) mayRestructure(p plan.Node) bool {
 			helps = helps || n.Limit > 0
 		case *plan.TopN:
 			helps = helps || n.Limit > 0
-		case *plan.Values, *plan.Filter, *plan.Project, *plan.Aggregate, *plan.Over, *plan.UnionAll,
+		case *plan.Filter:
+			helps = helps || slices.ContainsFunc(plan.Conjuncts(n.Pred), isOverlapTest)
+		case *plan.Values, *plan.Project, *plan.Aggregate, *plan.Over, *plan.UnionAll,
 			*plan.SetOp, *plan.Flatten, *plan.Recursive, *plan.Self:
 		default:
 			may = false
@@ -88,6 +92,10 @@ func (x *planner) reduceBelow(n plan.Node, above []plan.Node) plan.Node {
 	case *plan.TopN:
 		if rows := x.topRows(n); rows != nil {
 			return rows
+		}
+	case *plan.Filter:
+		if bounded := x.boundOverlap(n); bounded != n {
+			return bounded
 		}
 	}
 	if wanted := equalRowsWanted(n, above); wanted > 0 {

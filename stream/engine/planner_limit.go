@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"weir/stream/access"
+	"weir/stream/catalog"
 	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/value"
@@ -27,7 +28,7 @@ func (x *planner) firstRows(order *plan.Sort, env Env) *Answer {
 	}
 	first, o := x.orderedOrigin(order)
 	if first == nil {
-		return nil
+		return x.endOfLog(order, o, env)
 	}
 	first.Limit = order.Offset + order.Limit
 	for range maxAttempts {
@@ -50,6 +51,82 @@ func (x *planner) firstRows(order *plan.Sort, env Env) *Answer {
 		a.Close()
 	}
 	return nil
+}
+
+// Offsets is a History that knows where its logs begin and end.
+type Offsets interface {
+	// Offsets returns the first offset that a log retains, and the next that it will assign.
+	Offsets(relation uint32) (first, next int64)
+}
+
+// endOfLog is firstRows for a query in the order of weir_offset, which comes from o.
+func (x *planner) endOfLog(order *plan.Sort, o origin, env Env) *Answer {
+	scan, _ := o.node.(*plan.Scan)
+	logs, ok := env.History.(Offsets)
+	if !ok || scan == nil || scan.Stored || len(order.Keys) == 0 || o.columns[0] < 0 ||
+		scan.Fields[o.columns[0]].Name != catalog.HiddenNames[catalog.HiddenOffset] {
+		return nil
+	}
+	first, next := logs.Offsets(scan.Relation)
+	offset := expr.Column{Index: o.columns[0], T: scan.Fields[o.columns[0]].Type}
+	// All attempts together read less than a tenth of the log.
+	for rows := order.Offset + order.Limit; rows < (next-first)/16; rows *= 16 {
+		window := comparison("<", offset, value.NewInt8(first+rows))
+		if order.Keys[0].Desc {
+			window = comparison(">=", offset, value.NewInt8(next-rows))
+		}
+		input := x.reduce(o.replace(&plan.Filter{Input: scan, Pred: window}))
+		a := x.answer(order.With([]plan.Node{input}), env)
+		if a == nil || int64(a.Len()) >= order.Limit {
+			return a
+		}
+		a.Close()
+	}
+	return nil
+}
+
+// limitBranches gives the limit of a query over UNION ALL to each branch that is one relation,
+// which can then end early.
+func limitBranches(order *plan.Sort) plan.Node {
+	if order.Limit <= 0 || order.Limit > MaxLookupKeys || order.Offset > MaxLookupKeys {
+		return order
+	}
+	var limit func(n plan.Node, keys []plan.SortKey, inUnion bool) plan.Node
+	limit = func(n plan.Node, keys []plan.SortKey, inUnion bool) plan.Node {
+		switch _, union := n.(*plan.UnionAll); {
+		case len(keys) == 0:
+			return n
+		case inUnion && scanOf(n) != nil: // all rows that tie with the last are kept
+			return &plan.TopN{Input: n, Keys: keys, Kind: plan.Rank, Limit: order.Offset + order.Limit}
+		case union:
+			inUnion = true
+		default:
+			if _, ok := n.(*plan.Project); !ok {
+				return n
+			}
+			keys = keysBelow(n, keys)
+		}
+		inputs := slices.Clone(n.Children())
+		for i, in := range inputs {
+			inputs[i] = limit(in, keys, inUnion)
+		}
+		if slices.Equal(inputs, n.Children()) {
+			return n
+		}
+		return n.With(inputs)
+	}
+	return order.With([]plan.Node{limit(order.Input, order.Keys, false)})
+}
+
+// keysBelow returns the leading keys that a projection copies, as keys of its input.
+func keysBelow(n plan.Node, keys []plan.SortKey) (out []plan.SortKey) {
+	for _, k := range keys {
+		if _, k.Col = plan.InputColumn(n, k.Col); k.Col < 0 {
+			break
+		}
+		out = append(out, k)
+	}
+	return out
 }
 
 // orderedOrigin finds a part of a query that has the leading columns of its order, and can be read

@@ -11,8 +11,18 @@ import (
 // meter does, so that a verifier gets the result that validators got.
 const MaxComputeWork = 1_000_000
 
-var errComputeWork = routine.WithContext(value.Errorf(value.StateTooLarge,
-	"a call of a function exceeds the fixed limit of %d units of work", MaxComputeWork), "")
+// A query that can be cancelled delays nobody else, so a call in it may do MaxLocalComputeWork. The
+// work then no longer bounds its memory: its variables may hold MaxLocalComputeBytes, and a routine
+// that can hold the rows of a query keeps the lower limit.
+const (
+	MaxLocalComputeWork  = 1000 * MaxComputeWork
+	MaxLocalComputeBytes = 256 << 20
+)
+
+func computeLimit(limit int64, what string) *value.Error {
+	return routine.WithContext(value.Errorf(value.StateTooLarge,
+		"a call of a function exceeds the fixed limit of %d %s", limit, what), "")
+}
 
 // stepCalls is the price of an instruction, in calls.
 const stepCalls = 8
@@ -127,6 +137,7 @@ type computation struct {
 	fragments []Expr
 	t         value.Type
 	calls     []int64 // the RoutineSurcharge of each fragment
+	queries   bool    // a fragment has a query
 }
 
 // newComputation returns nil if the call is malformed.
@@ -139,38 +150,40 @@ func newComputation(e *Call) *computation {
 	if err != nil {
 		return nil
 	}
-	c := &computation{p, fragments.Args, e.T, make([]int64, len(fragments.Args))}
+	c := &computation{p, fragments.Args, e.T, make([]int64, len(fragments.Args)), false}
 	for i, f := range c.fragments {
-		c.calls[i] = RoutineSurcharge(f)
+		c.calls[i], c.queries = RoutineSurcharge(f), c.queries || Calls(f, volatile.Query)
 	}
 	return c
 }
 
 // run calls the routine with a record of arguments, and charges the meter of env.
 func (c *computation) run(args value.Datum, env fn.Env) (value.Datum, *value.Error) {
-	outer := env.Meter
-	env.Meter = &fn.Meter{
-		Most: MaxComputeWork, Left: MaxComputeWork, Detailed: true, Patterns: true,
-		Interrupt: env.Interrupt,
+	outer, limit := env.Meter, int64(MaxComputeWork)
+	if env.Interrupt != nil && !c.queries {
+		limit = MaxLocalComputeWork
 	}
-	exceeded := errComputeWork
+	env.Meter = &fn.Meter{
+		Most: MaxComputeWork, Left: limit, Detailed: true, Patterns: true, Interrupt: env.Interrupt,
+	}
 	if outer != nil {
 		if env.Meter.Interrupt == nil {
 			env.Meter.Interrupt = outer.Interrupt
 		}
-		if outer.Left < MaxComputeWork {
-			env.Meter.Left, exceeded = outer.Left, fn.ErrWork
-		}
+		env.Meter.Left = min(outer.Left, limit)
 		defer func() { outer.Spend(1 + env.Meter.Units) }()
 	}
 	f := routine.NewFrame(c.program)
 	copy(f.Values, value.RecordValues(args))
-	h := &computeHost{c, env}
-	err := routine.Run(c.program, f, h)
-	if env.Meter.Out() {
-		return value.NullDatum, exceeded
-	}
-	if err != nil {
+	h := &computeHost{computation: c, env: env, frame: f}
+	switch err := routine.Run(c.program, f, h); {
+	case h.full:
+		return value.NullDatum, computeLimit(MaxLocalComputeBytes, "bytes in its variables")
+	case env.Meter.Out() && outer != nil && outer.Left < limit:
+		return value.NullDatum, fn.ErrWork
+	case env.Meter.Out():
+		return value.NullDatum, computeLimit(limit, "units of work")
+	case err != nil:
 		return value.NullDatum, err
 	}
 	return EvalRow(c.fragments[len(c.fragments)-1], f.Values, env)
@@ -217,7 +230,10 @@ func (c *computeNode) eval(r *run, sel []int32, n int) fn.Operand {
 // computeHost is the routine.Host of a program whose fragments are all expressions.
 type computeHost struct {
 	*computation
-	env fn.Env
+	env   fn.Env
+	frame *routine.Frame
+	made  int  // bytes since its variables were last measured
+	full  bool // they have exceeded MaxLocalComputeBytes
 }
 
 // Eval implements routine.Host.
@@ -253,11 +269,14 @@ func (*computeHost) Notify(string, *value.Error) {}
 // Charge implements routine.Host.
 func (h *computeHost) Charge(steps, bytes int) *value.Error {
 	h.env.Meter.Calls(stepCalls * int64(steps))
-	if h.env.Meter.Made(int64(bytes)); h.env.Meter.Out() {
+	if h.made += bytes; h.made > MaxLocalComputeBytes/8 && h.env.Interrupt != nil {
+		h.made, h.full = 0, value.TextBytes(h.frame.Values) > MaxLocalComputeBytes
+	}
+	if h.env.Meter.Made(int64(bytes)); h.Failed() {
 		return fn.ErrWork
 	}
 	return nil
 }
 
 // Failed implements routine.Host.
-func (h *computeHost) Failed() bool { return h.env.Meter.Out() }
+func (h *computeHost) Failed() bool { return h.full || h.env.Meter.Out() }
