@@ -1,7 +1,9 @@
 package ddl
 
 import (
+	"weir/app/dml"
 	"weir/app/tx"
+	"weir/app/writeset"
 	"weir/internal/invariant"
 	"weir/protocol/legacy"
 	"weir/stream/catalog"
@@ -22,9 +24,13 @@ func (d *Runner) createColumnSequences(stmt sql.Statement) *tx.Reject {
 		if len(c.Default) == 0 || d.s.X.Rules.Has(legacy.SerialOverridesSetDefault) {
 			c.Default = expr.AppendExpr(nil, e)
 		}
-		if st, ok := stmt.(*sql.Alter); ok && !n.Later &&
-			n.Column >= len(d.s.Catalog().ByID(n.Of.ID).Columns) {
-			st.Set[n.Column] = e // for the existing rows
+		for st, _ := stmt.(*sql.Alter); st != nil; st = st.Keyed {
+			if st.Relation.Columns[n.Column].Default = c.Default; dml.NumbersRows(d.s.Catalog(), n) {
+				st.Set[n.Column] = e
+			}
+		}
+		if last, ok := d.computed.LastNumber(n); ok {
+			d.s.SetCounter(n.Sequence, writeset.Counter{Last: last, Called: true, Epoch: 1})
 		}
 	}
 	return nil

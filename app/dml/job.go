@@ -45,7 +45,7 @@ type Job struct {
 
 	scanned       bool   // all rows have been read once
 	cursor        []byte // the last key that was read from a table
-	position, end int64  // the next and the last+1 offset in a stream or a series
+	position, end int64  // the next and the last+1 offset in a stream or a series; see number
 	shift         int64  // of a merge: the amount added to the row numbers of the load
 
 	parents *parentCheck // nil unless one has begun

@@ -31,6 +31,8 @@ type program struct {
 	alters  bool
 	changed []int // the columns whose values may change
 	named   []int // the columns that SET names
+	// numbered is the new column of an ALTER TABLE that gets the values of a new sequence, or nil.
+	numbered *sql.Numbered
 
 	drivers   []driver // of an insert, or of slices
 	patchedBy uint64   // of a merge: the storage id of the staged job whose patch it applies, or 0
@@ -116,7 +118,7 @@ func (p *program) checkPlain() string {
 		return "It changes data in WITH."
 	case len(info.CTIDs) > 0 || info.Recalls:
 		return "It uses ctid, currval or lastval."
-	case len(info.Numbered) > 0:
+	case len(info.Numbered) > 0 && p.numbered == nil:
 		return "It creates a sequence."
 	case p.next.Kind != catalog.Table || p.next.System() || p.next.Schema == catalog.Temporary:
 		return "Its target is not a permanent user table."
@@ -197,6 +199,9 @@ func (p *program) readAlter(cat *catalog.Catalog, st *sql.Alter) string {
 	p.table, p.next, p.set, p.alters = cat.ByID(st.Relation.ID), st.Relation, st.Set, true
 	if slices.ContainsFunc(p.next.References, func(f catalog.Reference) bool { return f.ID == 0 }) {
 		return "It also adds a foreign key."
+	}
+	if list := p.stmt.Common().Numbered; len(list) == 1 && !p.isStage && NumbersRows(cat, list[0]) {
+		p.numbered = list[0]
 	}
 	if p.set == nil && !p.isStage { // the rows are only validated
 		if len(p.next.Columns) != len(p.table.Columns) {

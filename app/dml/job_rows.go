@@ -117,6 +117,9 @@ func (r *step) stage(old stored, o outcome) (rej *tx.Reject) {
 			next[c] = value.NewInt8(int64(r.l.Next))
 			r.l.Next++
 		}
+		if rej = r.number(next); rej != nil {
+			return rej
+		}
 		if entry, rej = r.w.Encode(next, o.old, r.p.alters); rej != nil {
 			return rej
 		}
@@ -190,7 +193,7 @@ func (p *program) repeatable() bool {
 	case !p.movesRows():
 		return true
 	}
-	return p.next.RowNumber() < 0 && !slices.ContainsFunc(p.set, expr.Draws)
+	return p.next.RowNumber() < 0 && p.numbered == nil && !slices.ContainsFunc(p.set, expr.Draws)
 }
 
 // evaluate returns the outcome for each row. Without withNext, it may omit the new rows.

@@ -9,6 +9,7 @@ import (
 	"weir/app/units"
 	"weir/app/writeset"
 	"weir/internal/txt"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -80,6 +81,9 @@ func bindJob(s *writeset.State, st *sql.Attach) (*program, *tx.Reject) {
 	p, rej := bindProgram(s, st)
 	if rej != nil {
 		return nil, rej
+	}
+	if p.numbered != nil && !s.X.Rules.Supports(feature.StagedJobs) {
+		return nil, NotInSteps("It creates a sequence.")
 	}
 	if p.table != nil && p.table.Name != st.Name || p.table == nil && p.next.Name != st.Name {
 		return nil, tx.RejectSQL("42601", "the statement does not write to "+txt.Quote(st.Name))

@@ -10,8 +10,9 @@ import (
 	"weir/stream/sql"
 )
 
-// Loads and jobs compute rows over many blocks, and may compute some of them twice. The effects of
-// triggers and routines would then be neither atomic nor happen once, so both are refused.
+// Loads, and jobs other than staged ones, compute rows over many blocks, and may compute some of
+// them twice. The effects of triggers and routines would then be neither atomic nor happen once, so
+// both are refused.
 
 // HintTriggers is the hint for a write that cannot fire triggers.
 const HintTriggers = "To bypass the triggers, the table's owner can run ALTER TABLE ... DISABLE " +

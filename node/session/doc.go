@@ -135,7 +135,7 @@
 //
 // The [QueryRunner] accounts for the memory of each query until the client has received its last
 // row. It enforces query_mib for one query (SQLSTATE 54000) and queries_mib for all of them
-// (53200). [TxnMemory] limits the write set of one transaction to 64 MiB, and those of all open
+// (53200). [TxnMemory] limits the write set of one transaction to 256 MiB, and those of all open
 // transactions to 1 GiB (53200). The buffer of a transaction must also fit the protocol's limits on
 // operations and bytes (54000). A write that exceeds them, or the work of a block, is staged over
 // several blocks and attached atomically; bulk.go chooses how. Three things only resemble that, and

@@ -4,7 +4,8 @@ package feature
 const (
 	// JobScripts: one job can execute several statements on a table.
 	JobScripts Since = 4
-	// StagedJobs: a job can stage the writes of any statements, with their triggers.
+	// StagedJobs: a job can stage the writes of any statements, with their triggers. A rewrite
+	// can add a serial or identity column.
 	StagedJobs Since = 5
 	// NullColumnConstraints: an ALTER TABLE that validates no CHECK or NOT NULL reads at most 100,001
 	// rows of a larger table, and validates none, if each unique constraint and foreign key that it

@@ -80,6 +80,7 @@ type (
 	Explain         = statement.Explain
 	Copy            = statement.Copy
 	Attach          = statement.Attach
+	Numbered        = statement.Numbered
 	Savepoint       = statement.Savepoint
 	SavepointAction = statement.SavepointAction
 	Grant           = statement.Grant

@@ -240,6 +240,31 @@ func TestJobRecomputesOnlyAffectedGeneratedColumns(t *testing.T) {
 	}
 }
 
+// A new serial column numbers the existing rows alike in a job and in a statement, also as their
+// key.
+func TestAddedSerialColumn(t *testing.T) {
+	for _, column := range []string{
+		"serial PRIMARY KEY", "bigserial UNIQUE", "int GENERATED ALWAYS AS IDENTITY (START 1)",
+	} {
+		for _, inSteps := range []bool{false, true} {
+			x := Restarting(t, protocol.Newest)
+			x.MustExec("CREATE TABLE t AS SELECT generate_series(1, 5) AS v")
+			text := "ALTER TABLE t ADD id " + column
+			if inSteps {
+				step := "COPY t FROM 'load:7' WITH (step 3, statement '" + text + "')"
+				x.MustExec(step)
+				x.MustExec(step)
+				text = strings.Replace(step, "step 3, ", "", 1)
+			}
+			x.MustExec(text)
+			x.MustExec("INSERT INTO t (v) VALUES (6)")
+			if got := x.Query("SELECT count(*) FROM t WHERE id = v"); got != "  6\n" {
+				t.Errorf("%s: %s", text, got)
+			}
+		}
+	}
+}
+
 // requireNoJobs checks that no load is left, and that no writer maintains a change log.
 func (x *Script) requireNoJobs() {
 	x.t.Helper()

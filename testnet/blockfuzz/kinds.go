@@ -241,6 +241,16 @@ var statements = []kind{
 		"WHEN NOT MATCHED THEN INSERT (id, a, ts) VALUES (g, 1, now())"},
 	{"patching job", "COPY $R FROM 'load:1$I' WITH (step $N, patch, statement " +
 		"'DELETE FROM $R WHERE a IN (SELECT b FROM $O)')"},
+	{"staged upsert", "COPY w FROM 'load:2$I' WITH (step $N, staged, statement 'INSERT INTO $R SELECT " +
+		"g, g, g, ''y'' FROM generate_series(1, $N) g ON CONFLICT (id) DO UPDATE SET a = 1')"},
+	{"staged statements", "COPY w FROM 'load:2' WITH (step 1, staged); " +
+		"[;|DELETE FROM $R WHERE id < $N AND a % $K = #]; UPDATE $O SET b = -b WHERE id < $N"},
+	{"staged merge", "COPY w FROM 'load:3' WITH (step $N, merge 2)"},
+	{"staged commit", "COPY w FROM 'load:2' WITH (staged)"},
+	{"overlaps", "CREATE TABLE n$I (r int4range, EXCLUDE USING gist (r WITH &&)); INSERT INTO n$I " +
+		"SELECT int4range(g, g + g % 2)" + series + "; " + sink + "([ UNION ALL |SELECT r FROM n$I " +
+		"WHERE r @> #] ORDER BY 1 LIMIT $K) q"},
+	{"end of a stream", sink + "(SELECT id FROM s WHERE a < 0 ORDER BY weir_offset DESC LIMIT $K) q"},
 	{"large value", "UPDATE $R SET x = repeat('large', 3 * $W + 1) WHERE id <= $K"},
 	{"sorted documents", "INSERT INTO k (a) SELECT id FROM $R ORDER BY CASE WHEN id % $K = 1 THEN " +
 		document + " ELSE to_jsonb(id) END DESC LIMIT $K"},
