@@ -282,6 +282,7 @@ func (r *step) keep(u *writeset.StagedUnit) *tx.Reject {
 		return NotInSteps(fmt.Sprintf("It uses more than %d tables, indexes and constraints.",
 			MaxStagedUnits))
 	}
+	s.Budget.Charge(keptWork*int64(len(writes)+len(u.Read)), 0)
 	unseen := map[string]bool{} // keys that the patch does not have
 	for _, key := range u.Read {
 		unseen[string(key)] = true
@@ -305,6 +306,9 @@ func (r *step) keep(u *writeset.StagedUnit) *tx.Reject {
 	}
 	return nil
 }
+
+// keptWork is the work of sorting and comparing a key that a step has written or looked up.
+const keptWork = 2
 
 // changes reports whether a patch, which may be nil, writes or deletes a key.
 func changes(patch *replicated.Overlay, key []byte) (changed bool) {

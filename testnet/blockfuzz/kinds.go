@@ -241,8 +241,8 @@ var statements = []kind{
 		"WHEN NOT MATCHED THEN INSERT (id, a, ts) VALUES (g, 1, now())"},
 	{"patching job", "COPY $R FROM 'load:1$I' WITH (step $N, patch, statement " +
 		"'DELETE FROM $R WHERE a IN (SELECT b FROM $O)')"},
-	{"staged upsert", "COPY w FROM 'load:2$I' WITH (step $N, staged, statement 'INSERT INTO $R SELECT " +
-		"g, g, g, ''y'' FROM generate_series(1, $N) g ON CONFLICT (id) DO UPDATE SET a = 1')"},
+	{"staged upsert", "COPY w FROM 'load:2$I' WITH (step $N, staged, statement 'INSERT INTO $R " +
+		"SELECT g, g, g, ''y'' FROM generate_series(1, $N) g ON CONFLICT (id) DO UPDATE SET a = 1')"},
 	{"staged statements", "COPY w FROM 'load:2' WITH (step 1, staged); " +
 		"[;|DELETE FROM $R WHERE id < $N AND a % $K = #]; UPDATE $O SET b = -b WHERE id < $N"},
 	{"staged merge", "COPY w FROM 'load:3' WITH (step $N, merge 2)"},
