@@ -16,7 +16,7 @@ import (
 func (s sender) NewLoadID() uint64 { return s.gate.NewLoadID() }
 
 // AwaitRebuild implements session.BulkSender.
-func (s sender) AwaitRebuild(ctx context.Context, table uint32, height int64) {
+func (s sender) AwaitRebuild(ctx context.Context, table uint32, views bool, height int64) {
 	for s.hub.Reach(ctx, height) == nil {
 		snap := s.app.Snapshot()
 		backfilling := func(view *catalog.Relation) bool {
@@ -24,7 +24,7 @@ func (s sender) AwaitRebuild(ctx context.Context, table uint32, height int64) {
 			return status.State == catalog.Backfilling
 		}
 		if len(snap.Indexes(table)) == len(snap.Catalog.Indexes(table)) &&
-			!slices.ContainsFunc(snap.Catalog.Dependents(table), backfilling) {
+			!(views && slices.ContainsFunc(snap.Catalog.Dependents(table), backfilling)) {
 			return
 		}
 		height = snap.Height() + 1

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -19,15 +20,15 @@ import (
 
 func (sh *shell) wideCommand() *cobra.Command {
 	var cfg wide.Config
-	var postgres, only string
+	var postgres, only, driver string
 	var private bool
 	cmd := &cobra.Command{
 		Use:   "wide",
 		Short: "Time many ordinary workloads, and compare them with PostgreSQL",
-		Long: "Runs queries and writes on one temporary validator, each at a usual size and at ten\n" +
-			"times that, and prints the server's processor time at the larger size, worst first. With\n" +
-			"--postgres it runs them there too, in the schema wide, and fails if an answer differs.\n" +
-			"Needs Linux.",
+		Long: "Runs queries, writes and commands on one temporary validator, each at a usual size and\n" +
+			"at ten times that, and prints the server's processor time at the larger size, worst\n" +
+			"first. With --postgres it runs them there too, in the schema weir, and fails if an answer\n" +
+			"differs. The programs for --driver are in testnet/wide/drivers of the source. Needs Linux.",
 		Example: "  weir bench wide --postgres postgresql://localhost/scratch\n" +
 			"  weir bench wide --only '^json' --via prepared --private",
 		Args: cobra.NoArgs,
@@ -51,19 +52,25 @@ func (sh *shell) wideCommand() *cobra.Command {
 		if err != nil {
 			return nil, err
 		}
+		cfg := cfg
+		if driver != "" {
+			cfg.Via = wide.Library
+		}
 		bar := term.NewProgress(sh.Err, "runs", uint64(total))
 		cfg.Progress = func() { bar.Add(1) }
 		defer bar.Finish()
-		return bench.Wide(ctx, weir, postgres, private, cfg)
+		return bench.Wide(ctx, weir, postgres, strings.Fields(driver), private, cfg)
 	})
 	f := cmd.Flags()
 	f.Lookup("repeat").Usage = "number of runs; the medians are reported"
 	f.StringVar(&postgres, "postgres", "", "URL of a PostgreSQL server on this machine")
 	f.StringVar(&only, "only", "", "regular expression for the names of the workloads")
 	f.StringVar(&cfg.Via, "via", wide.Simple, "interface: simple, prepared, or http for queries")
+	f.StringVar(&driver, "driver", "", "command that runs the queries through a client library")
 	f.BoolVar(&private, "private", false, "use a private database")
 	f.Uint64Var(&cfg.Seed, "seed", 1, "seed of the sizes, data and keys")
 	f.Float64Var(&cfg.Scale, "scale", 1, "factor for all sizes")
+	cmd.MarkFlagsMutuallyExclusive("via", "driver")
 	return cmd
 }
 

@@ -278,10 +278,10 @@ func (j *job) attach(ctx context.Context, out pgwire.RowWriter) (int64, error) {
 // awaitRebuild waits for the indexes and views of the tables that the job has rewritten.
 func (j *job) awaitRebuild(ctx context.Context) {
 	for _, m := range j.merges {
-		j.to.AwaitRebuild(ctx, m.table, j.s.lastWrite)
+		j.to.AwaitRebuild(ctx, m.table, true, j.s.lastWrite)
 	}
 	if j.def != nil && !j.patch && j.def.ID != 0 {
-		j.to.AwaitRebuild(ctx, j.def.ID, j.s.lastWrite)
+		j.to.AwaitRebuild(ctx, j.def.ID, true, j.s.lastWrite)
 	}
 }
 

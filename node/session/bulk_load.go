@@ -50,9 +50,9 @@ type BulkSender interface {
 	HasOtherWriters() bool
 	// NewLoadID returns the ID for a load that this node begins.
 	NewLoadID() uint64
-	// AwaitRebuild waits until, at or after the given height, the indexes of a table and the views
-	// over it have been backfilled, or until ctx ends.
-	AwaitRebuild(ctx context.Context, table uint32, height int64)
+	// AwaitRebuild waits until, at or after the given height, the indexes of a table have been
+	// backfilled, and with views those over it too, or until ctx ends.
+	AwaitRebuild(ctx context.Context, table uint32, views bool, height int64)
 	// AwaitLoad waits until, at or after the given height, a load is not being appended to a stream.
 	// It returns the number of rows that the load then has, which is 0 if it does not exist.
 	AwaitLoad(ctx context.Context, load uint64, height int64) (rows int64, err error)

@@ -18,9 +18,9 @@ func (s *parts) Stage(_ context.Context, _ string, p *tx.Part, _ int64) (tx.OpRe
 	return tx.OpResult{Height: 1}, nil
 }
 
-func (*parts) HasOtherWriters() bool                       { return false }
-func (*parts) NewLoadID() uint64                           { return 1 }
-func (*parts) AwaitRebuild(context.Context, uint32, int64) {}
+func (*parts) HasOtherWriters() bool                             { return false }
+func (*parts) NewLoadID() uint64                                 { return 1 }
+func (*parts) AwaitRebuild(context.Context, uint32, bool, int64) {}
 
 func (s *parts) AwaitLoad(context.Context, uint64, int64) (rows int64, _ error) {
 	for _, p := range *s {

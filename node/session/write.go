@@ -6,6 +6,7 @@ import (
 
 	"weir/app/tx"
 	"weir/node/pgwire"
+	"weir/stream/catalog"
 	"weir/stream/sql"
 	"weir/stream/value"
 )
@@ -51,7 +52,22 @@ func (p *prepared) write(
 	if err != nil {
 		return p.retryLarge(ctx, run, b, args, one, err, out)
 	}
+	s.awaitIndex(ctx, b)
 	return tag, nil
+}
+
+// awaitIndex waits until queries can use the index of a table that a statement has committed.
+func (s *session) awaitIndex(ctx context.Context, b *bound) {
+	st, _ := b.stmt.(*sql.CreateIndex)
+	to, full := s.Sender.(BulkSender)
+	if st == nil || st.Exists || !full || s.status != 0 {
+		return
+	}
+	if def := b.state.Catalog().ByID(st.Index.Of); def != nil && def.Kind == catalog.Table {
+		ctx, cancel := context.WithTimeout(ctx, rebuildWait)
+		defer cancel()
+		to.AwaitRebuild(ctx, def.ID, false, s.lastWrite)
+	}
 }
 
 // outgoing returns a statement with the given text for validators.

@@ -13,5 +13,9 @@
 // followed by "transaction" if they share one. In a statement, {n} is the size, {salt} a number for
 // scattering values, and {key} a number from 1 to n for each execution. All are drawn from a seed.
 //
-// The figures are processor time of the server, including work that it does after answering.
+// A workload that begins with "weir" is a command, whose arguments may be in double quotes. It runs
+// in a temporary directory.
+//
+// The figures are processor time of the server, including work that it does after answering, and of
+// any command or Driver.
 package wide

@@ -15,7 +15,7 @@ import (
 type Config struct {
 	Weir     *Server
 	Postgres *Server // nil: Weir is measured alone
-	Via      string  // Simple, Prepared or HTTP
+	Via      string  // Simple, Prepared, HTTP or Library
 	Seed     uint64
 	Scale    float64        // a factor for all sizes
 	Only     *regexp.Regexp // selects workloads by name
@@ -38,8 +38,9 @@ type Line struct {
 // Superlinear reports whether the time has grown three times as much as it should.
 func (l Line) Superlinear() bool { return l.Growth > 3*l.Due }
 
-// schema is where the data sets are created. It must not exist.
-const schema = "wide"
+// schema is where the data sets are created. It must not exist. It has the name of the role, so
+// that commands and libraries search it by default.
+const schema = "weir"
 
 // shortest is the time that a quicker workload counts as. Less cannot be told from background work.
 const shortest = 5 * time.Millisecond

@@ -2,9 +2,11 @@ package wide
 
 import (
 	"context"
+	"encoding/csv"
 	"errors"
 	"fmt"
 	"hash/fnv"
+	"os/exec"
 	"strconv"
 	"strings"
 	"time"
@@ -12,7 +14,6 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"weir/client"
-	"weir/client/api"
 	"weir/internal/cputime"
 )
 
@@ -21,6 +22,7 @@ const (
 	Simple   = "simple"   // as text, like psql
 	Prepared = "prepared" // prepared once, with {key} as a parameter
 	HTTP     = "http"     // queries by the HTTP API; other statements, and PostgreSQL's, as text
+	Library  = "library"  // likewise by a Driver; only the numbers of rows are compared
 )
 
 // Server is a session on a server of this machine.
@@ -28,6 +30,12 @@ type Server struct {
 	Conn *pgconn.PgConn
 	API  *client.Client // nil for PostgreSQL
 	PID  int            // the process that executes the session's statements
+	// Driver, if set, gets the queries instead. Its process counts like that of the server.
+	Driver *Driver
+	// Command returns the process for the arguments of a weir command.
+	Command func(ctx context.Context, args []string) *exec.Cmd
+
+	commands time.Duration // processor time of those that have ended
 }
 
 // outcome is the result of one workload on one server.
@@ -82,6 +90,10 @@ func (s *Server) repeat(ctx context.Context, via, text string, keys []int) (uint
 		var results []*pgconn.Result
 		var err error
 		switch literal := strings.ReplaceAll(text, "{key}", key); {
+		case strings.HasPrefix(text, "weir "):
+			results, err = []*pgconn.Result{{}}, s.runCommand(ctx, literal)
+		case s.Driver != nil && strings.HasPrefix(text, "SELECT"):
+			results, err = s.Driver.query(literal)
 		case prepared != nil:
 			args := [][]byte{[]byte(key)}[:len(prepared.ParamOIDs)]
 			r := s.Conn.ExecPrepared(ctx, "", args, nil, nil).Read()
@@ -94,6 +106,9 @@ func (s *Server) repeat(ctx context.Context, via, text string, keys []int) (uint
 		if err != nil {
 			return 0, err
 		}
+		if via == Library { // each library has its own types for values
+			results[0].Rows = nil
+		}
 		sum += digest(results[0])
 	}
 	return sum, nil
@@ -101,7 +116,7 @@ func (s *Server) repeat(ctx context.Context, via, text string, keys []int) (uint
 
 // query is Conn.Exec through the HTTP API.
 func (s *Server) query(ctx context.Context, text string) ([]*pgconn.Result, error) {
-	answer, err := s.API.Query(api.WithSearchPath(ctx, api.SearchPath{List: schema}), text)
+	answer, err := s.API.Query(ctx, text)
 	if err != nil {
 		return nil, err
 	}
@@ -116,6 +131,33 @@ func (s *Server) query(ctx context.Context, text string) ([]*pgconn.Result, erro
 		r.Rows = append(r.Rows, fields)
 	}
 	return []*pgconn.Result{r}, nil
+}
+
+// runCommand runs a weir command.
+func (s *Server) runCommand(ctx context.Context, text string) error {
+	words := csv.NewReader(strings.NewReader(text))
+	words.Comma = ' '
+	args, err := words.Read()
+	if err != nil {
+		return err
+	}
+	cmd, said := s.Command(ctx, args[1:]), &strings.Builder{}
+	cmd.Stderr = said
+	if err := cmd.Run(); err != nil {
+		return fmt.Errorf("%w: %s", err, said)
+	}
+	s.commands += cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+	return nil
+}
+
+// used returns the processor time of the server and of its clients that count.
+func (s *Server) used() (time.Duration, error) {
+	own, err := cputime.Of(s.PID)
+	if err != nil || s.Driver == nil {
+		return own + s.commands, err
+	}
+	driver, err := usedWithChildren(s.Driver.cmd.Process.Pid)
+	return own + s.commands + driver, err
 }
 
 // digest does not depend on the order of the rows.
@@ -140,7 +182,7 @@ const (
 // settle waits until the server is idle, since a node builds indexes and views after it has
 // answered. It returns the processor time that the server has used so far.
 func (s *Server) settle(ctx context.Context) (time.Duration, error) {
-	last, err := cputime.Of(s.PID)
+	last, err := s.used()
 	for err == nil {
 		select {
 		case <-ctx.Done():
@@ -148,7 +190,7 @@ func (s *Server) settle(ctx context.Context) (time.Duration, error) {
 		case <-time.After(idlePeriod):
 		}
 		before := last
-		if last, err = cputime.Of(s.PID); last-before < idleUse {
+		if last, err = s.used(); last-before < idleUse {
 			break
 		}
 	}

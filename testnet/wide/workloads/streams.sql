@@ -16,3 +16,25 @@ UPDATE tariff SET price = 0.5 WHERE meter = {key} / 10;
 SELECT * FROM reading ORDER BY weir_offset DESC LIMIT 10;
 -- sum_of_stream: linear 3
 SELECT sum(kwh) FROM reading;
+-- command_sql: constant 3
+weir sql -c "SELECT due FROM bill WHERE meter = {key} / 10";
+-- command_prove_row: constant 3
+weir prove --self-contained -o row.weir "SELECT due FROM bill WHERE meter = {key} / 10";
+-- command_prove_join: constant 3
+weir prove --self-contained -o row.weir "SELECT due, price FROM bill JOIN tariff USING (meter) WHERE meter = 7";
+-- command_verify_row: constant 3
+weir verify row.weir --trust genesis.json;
+-- command_prove_view: linear 1
+weir prove --self-contained -o view.weir "TABLE bill";
+-- command_verify_view: linear 1
+weir verify view.weir --trust genesis.json;
+-- command_why: linear 1
+weir why "SELECT * FROM bill WHERE meter = 7";
+-- command_export: linear 1
+weir export reading --to reading{n}.csv;
+-- command_load: linear 1
+weir load reading reading{n}.csv;
+-- command_pull: constant 1
+weir pull app --overwrite;
+-- command_plan: constant 3
+weir plan app;
