@@ -187,7 +187,7 @@ func TestOrdinarySizesWork(t *testing.T) {
 		{"DISCARD TEMP"},
 		{`CREATE FUNCTION rounds(n int) RETURNS bigint LANGUAGE plpgsql IMMUTABLE AS $$
 			DECLARE s bigint := 0; BEGIN FOR i IN 1..n LOOP s := s + i % 7; END LOOP; RETURN s; END $$`},
-		{"SELECT rounds(700000)", "2100000"},
+		{"SELECT rounds(7000000)", "21000000"},
 		{"CREATE TABLE arrays AS SELECT k, array_agg(nullif(i, 7 * k) ORDER BY i) AS a " +
 			"FROM generate_series(0, 2) k, generate_series(1, 3000) i GROUP BY k"},
 		{

@@ -1,6 +1,8 @@
 package expr
 
 import (
+	"sync"
+
 	"weir/stream/fn"
 	"weir/stream/fn/volatile"
 	"weir/stream/routine"
@@ -15,7 +17,7 @@ const MaxComputeWork = 1_000_000
 // work then no longer bounds its memory: its variables may hold MaxLocalComputeBytes, and a routine
 // that can hold the rows of a query keeps the lower limit.
 const (
-	MaxLocalComputeWork  = 1000 * MaxComputeWork
+	MaxLocalComputeWork  = 20 * MaxComputeWork
 	MaxLocalComputeBytes = 256 << 20
 )
 
@@ -136,8 +138,9 @@ type computation struct {
 	program   *routine.Program
 	fragments []Expr
 	t         value.Type
-	calls     []int64 // the RoutineSurcharge of each fragment
-	queries   bool    // a fragment has a query
+	calls     []int64           // the RoutineSurcharge of each fragment
+	queries   bool              // a fragment has a query
+	integers  func() []Integers // of each fragment, or nil; compiled when a query first needs them
 }
 
 // newComputation returns nil if the call is malformed.
@@ -150,7 +153,8 @@ func newComputation(e *Call) *computation {
 	if err != nil {
 		return nil
 	}
-	c := &computation{p, fragments.Args, e.T, make([]int64, len(fragments.Args)), false}
+	c := &computation{program: p, fragments: fragments.Args, t: e.T}
+	c.calls, c.integers = make([]int64, len(c.fragments)), sync.OnceValue(c.compileIntegers)
 	for i, f := range c.fragments {
 		c.calls[i], c.queries = RoutineSurcharge(f), c.queries || Calls(f, volatile.Query)
 	}
@@ -176,7 +180,11 @@ func (c *computation) run(args value.Datum, env fn.Env) (value.Datum, *value.Err
 	f := routine.NewFrame(c.program)
 	copy(f.Values, value.RecordValues(args))
 	h := &computeHost{computation: c, env: env, frame: f}
-	switch err := routine.Run(c.program, f, h); {
+	var host routine.Host = h
+	if limit == MaxLocalComputeWork { // elsewhere, the price of each call is part of the protocol
+		host = quickComputeHost{h, c.integers()}
+	}
+	switch err := routine.Run(c.program, f, host); {
 	case h.full:
 		return value.NullDatum, computeLimit(MaxLocalComputeBytes, "bytes in its variables")
 	case env.Meter.Out() && outer != nil && outer.Left < limit:
@@ -232,8 +240,40 @@ type computeHost struct {
 	*computation
 	env   fn.Env
 	frame *routine.Frame
-	made  int  // bytes since its variables were last measured
-	full  bool // they have exceeded MaxLocalComputeBytes
+	quick routine.Type // of the last result of EvalQuickly
+	made  int          // bytes since its variables were last measured
+	full  bool         // they have exceeded MaxLocalComputeBytes
+}
+
+// quickComputeHost is a computeHost that evaluates integers without calls.
+type quickComputeHost struct {
+	*computeHost
+	compiled []Integers
+}
+
+func (c *computation) compileIntegers() []Integers {
+	out := make([]Integers, len(c.fragments))
+	for i, f := range c.fragments {
+		out[i], _ = CompileIntegers(Rewrite(f, func(e Expr) Expr {
+			if call, ok := e.(*Call); ok && call.Fn == volatile.Local {
+				return Column{Index: int(call.Args[0].(Const).D.I), T: call.T}
+			}
+			return e
+		}))
+	}
+	return out
+}
+
+// EvalQuickly implements routine.QuickHost.
+func (h quickComputeHost) EvalQuickly(f *routine.Frame, i int) (
+	d value.Datum, _ *routine.Type, operations int, ok bool,
+) {
+	if h.compiled[i] != nil {
+		h.quick.Type = h.fragments[i].Type()
+		d.Kind = h.quick.Kind
+		d.I, ok = h.compiled[i](f.Values)
+	}
+	return d, &h.quick, int(h.calls[i] / rowCalls), ok
 }
 
 // Eval implements routine.Host.

@@ -16,7 +16,7 @@ public final class Wide {
   public static void main(String[] args) {
     var queries = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     Trust trust = Trust.genesis(Path.of(System.getenv("WEIR_GENESIS")));
-    try (Client client = Client.builder(args[0]).trust(trust).build()) {
+    try (Client client = Client.builder(args[0]).trust(trust).role("weir").build()) {
       queries.lines().forEach(q -> System.out.println(client.queryUnverified(q).rows().size()));
     }
   }
