@@ -1,8 +1,6 @@
 package catalog
 
 import (
-	"slices"
-
 	"weir/internal/canon"
 )
 
@@ -15,13 +13,11 @@ func (r *Relation) Static() bool {
 // Owned returns the sequences owned by the columns of a table, in ascending order of ids.
 func (c *Catalog) Owned(table uint32) (out []*Relation) {
 	c.scan(len(c.byID))
-	//weir:unordered the result is sorted below
-	for _, r := range c.byID {
+	for _, r := range *c.ordered {
 		if r.Sequence != nil && r.Sequence.Table == table && table != 0 {
 			out = append(out, r)
 		}
 	}
-	slices.SortFunc(out, func(a, b *Relation) int { return int(a.ID) - int(b.ID) })
 	return out
 }
 
