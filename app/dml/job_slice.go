@@ -2,6 +2,7 @@ package dml
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"weir/app/table"
@@ -70,8 +71,8 @@ func (p *program) checkSlices(cat *catalog.Catalog) string {
 		if st.Conflict != nil && st.Conflict.Asked != nil {
 			return "ON CONFLICT has a subquery."
 		}
-		if len(st.Rows) == 1 {
-			return ""
+		if len(st.Rows) == 1 { // it is better refused before its rows are sent
+			return statementTriggers(def, catalog.OnInsert|onConflict(st))
 		} else if st.Rows != nil {
 			return "It has a VALUES list."
 		}
@@ -243,20 +244,21 @@ func (r *step) loadedRows(limit int) (out [][]value.Datum, rej *tx.Reject) {
 // referential action.
 func (r *step) checkTriggers(q *triggerQueue, used, early []*writeset.StagedUnit) *tx.Reject {
 	s, target := r.s, r.p.table
-	reject := func(format string, def *catalog.Relation) *tx.Reject {
-		rej := NotInSteps(txt.Sprintf(format, def.Name))
+	reject := func(reason string) *tx.Reject {
+		rej := NotInSteps(reason)
 		rej.Hint += " " + HintTriggers
 		return rej
 	}
-	for _, t := range r.job.staged.tables {
-		if fired := q.tables[t.id]; fired != nil && fired.seesStatement() {
-			return reject("Table %q has a trigger for each statement, or with a transition table.",
-				fired.def)
+	for _, id := range slices.Sorted(maps.Keys(q.tables)) {
+		if fired := q.tables[id]; fired != nil {
+			if reason := statementTriggers(fired.def, fired.begun); reason != "" {
+				return reject(reason)
+			}
 		}
 	}
 	for _, u := range used {
 		if u.Routine && tableOf(s, u.Unit) == target {
-			return reject("A trigger uses %q, the table that the statement changes.", target)
+			return reject(txt.Sprintf("A trigger uses %q, which the statement changes.", target.Name))
 		}
 	}
 	if !q.tables[target.ID].has(false, true, ^catalog.Event(0)) &&
@@ -268,15 +270,29 @@ func (r *step) checkTriggers(q *triggerQueue, used, early []*writeset.StagedUnit
 		if slices.ContainsFunc(r.job.staged.tables, func(t stagedTable) bool {
 			return t.id == def.ID && t.changed > 0
 		}) {
-			return reject("A BEFORE trigger uses %q, which the statement's triggers or actions change.", def)
+			return reject(txt.Sprintf("A BEFORE trigger uses %q, which triggers or actions change.",
+				def.Name))
 		}
 	}
 	return nil
 }
 
-// seesStatement reports whether a trigger for the events so far depends on where a statement ends.
-func (t *tableTriggers) seesStatement() bool {
-	return slices.ContainsFunc(t.list, func(one catalog.Trigger) bool {
-		return one.Fires(t.begun) && (!one.ForEachRow || one.OldTable+one.NewTable != "")
-	})
+// statementTriggers returns the reason if a trigger for some events depends on where a statement
+// ends.
+func statementTriggers(def *catalog.Relation, events catalog.Event) string {
+	if !slices.ContainsFunc(def.Triggers(), func(t catalog.Trigger) bool {
+		return t.Fires(events) && (!t.ForEachRow || t.OldTable+t.NewTable != "")
+	}) {
+		return ""
+	}
+	return txt.Sprintf("Table %q has a trigger for each statement, or with a transition table.",
+		def.Name)
+}
+
+// onConflict returns the event of an INSERT's ON CONFLICT, or 0.
+func onConflict(st *sql.Insert) catalog.Event {
+	if st.Conflict == nil || st.Conflict.Set == nil {
+		return 0
+	}
+	return catalog.OnUpdate
 }

@@ -271,10 +271,7 @@ func (r *step) keep(u *writeset.StagedUnit) *tx.Reject {
 	if rej != nil {
 		return rej
 	}
-	if t.scanned = t.scanned || u.Scanned; len(writes)+len(u.Read) == 0 {
-		return nil
-	}
-	if u.Patch == nil {
+	if u.Patch == nil && len(writes)+len(u.Read) > 0 {
 		job.patched = append(job.patched, u.Unit)
 		u.Patch = r.l.patchOf(s, u.Unit)
 	}
@@ -303,6 +300,10 @@ func (r *step) keep(u *writeset.StagedUnit) *tx.Reject {
 	}
 	if r.Written += int64(len(writes)); rows {
 		r.Affected += int64(len(writes))
+	}
+	// A conflict would tell when hidden rows have changed.
+	if t.scanned = t.scanned || u.Scanned; (u.Scanned || len(unseen) > 0) && !s.Reads(def) {
+		return NotInSteps(txt.Sprintf("It reads %q, of which the role may not read all.", def.Name))
 	}
 	return nil
 }

@@ -121,10 +121,13 @@ func (b *blockExecutor) checkStagedStep(t *tx.Tx, st *sql.Attach, defs *ddl.Runn
 	}
 	p, rej := dml.RunStaged(b.s, st, stmt, func() (rej *tx.Reject) {
 		b.s.Seed = b.seedOf(t, st.Nonce, 0)
+		var effects []effect // only savepoints need them
 		for i := 0; i < len(rest) && rej == nil; i++ {
 			if op := rest[i].GetStatement(); op != nil {
+				var e effect
 				b.s.ResetSettings()
-				_, rej = b.checkStatement(t, op, defs)
+				e, rej = b.checkWithSavepoints(t, op, defs, effects)
+				effects = append(effects, e)
 				b.s.PayCalls()
 			}
 		}

@@ -84,8 +84,8 @@ func TestTransactionLargerThanABlock(t *testing.T) {
 	const drawn = "SELECT md5(string_agg(concat(n, u), '' ORDER BY id)) FROM app.t"
 	c.run("BEGIN", "SELECT pg_advisory_xact_lock(1)")
 	statements("INSERT INTO t (id) VALUES ($1)")
-	c.run("SAVEPOINT s", "DELETE FROM t WHERE id = 1", "ROLLBACK TO s", "NOTIFY done")
 	statements("UPDATE t SET v = v || 'x' WHERE id = $1")
+	c.run("SAVEPOINT s", "DELETE FROM t WHERE id = 1", "ROLLBACK TO s", "NOTIFY done")
 	var seen, id string
 	if err := c.QueryRow(t.Context(), "SELECT ("+drawn+"), pg_current_xact_id()::text").
 		Scan(&seen, &id); err != nil {

@@ -30,8 +30,7 @@ func (s *session) newStagedJob(id uint64, one bufferedStatement) *job {
 
 // mayStage reports whether the session can use staged jobs now.
 func (s *session) mayStage(state State) bool {
-	return state.TxLimits().Rules.Supports(feature.StagedJobs) && s.mayRunJobs() &&
-		s.txn.subject == ""
+	return state.TxLimits().Rules.Supports(feature.StagedJobs) && s.mayRunJobs()
 }
 
 // checkSlices returns an error if a staged job cannot execute a statement for this session. Its
@@ -189,15 +188,45 @@ func (s *session) commitInSteps(ctx context.Context, w Write) (*Outcome, error) 
 			return done, nil
 		}
 		j.drop(ctx, tx.AsReject(err) != nil)
-		if !isConflict(err) || attempt == jobAttempts || sent && w.TxnID != 0 {
-			s.Sender.ReleaseTxnID(w.TxnID)
-			return nil, err
+		if isConflict(err) && attempt < jobAttempts && (!sent || w.TxnID == 0) {
+			continue
 		}
+		if !sent {
+			s.Sender.ReleaseTxnID(w.TxnID)
+		}
+		return nil, err
 	}
 }
 
 // stepTextBytes limits the statements of a step, so that they fit even if they do not compress.
 const stepTextBytes = 1 << 20
+
+// fitting returns how many of some statements fit into the text of a step, but at least one.
+func fitting(statements []string) int {
+	bytes := 0
+	for i, text := range statements {
+		if bytes += len(text) + operationBytes; bytes > stepTextBytes {
+			return max(i, 1)
+		}
+	}
+	return len(statements)
+}
+
+// outsideSavepoints returns the least number of statements, from n on, that does not part a
+// SAVEPOINT from its ROLLBACK TO. See keepLockedReads, which adds them in pairs.
+func outsideSavepoints(statements []string, n int) int {
+	open := 0
+	for i, text := range statements {
+		if i >= n && open == 0 {
+			return i
+		} else if strings.HasPrefix(text, "SAVEPOINT ") {
+			open++
+		} else if strings.HasPrefix(text, "ROLLBACK TO ") {
+			open--
+		}
+	}
+	return len(statements)
+}
 
 // sendStatements sends the statements of a write as the steps of a staged job.
 func (j *job) sendStatements(ctx context.Context, w Write) error {
@@ -207,14 +236,8 @@ func (j *job) sendStatements(ctx context.Context, w Write) error {
 	}
 	size := newStepSizer(state.TxLimits().Work)
 	for steps, lo := int64(0), 0; lo < len(w.Statements); {
-		hi, bytes := lo+1, len(w.Statements[lo])
-		end := min(len(w.Statements), lo+size.rows, lo+state.TxLimits().Operations/2)
-		for ; hi < end; hi++ {
-			if bytes += len(w.Statements[hi]) + operationBytes; bytes > stepTextBytes {
-				break
-			}
-		}
-		size.rows = hi - lo
+		size.rows = min(size.rows, state.TxLimits().Operations/2, fitting(w.Statements[lo:]))
+		hi := lo + outsideSavepoints(w.Statements[lo:], size.rows)
 		result, err := j.step(ctx, size, Write{
 			Statements: w.Statements[lo:hi], Paths: w.Paths[lo:hi],
 			SequenceValues: w.SequenceValues[lo:hi],

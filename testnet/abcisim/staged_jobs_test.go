@@ -246,6 +246,10 @@ func TestStagedJobsOfADishonestMember(t *testing.T) {
 	for _, c := range [][3]string{
 		{owner, "CREATE TABLE t AS SELECT generate_series(1, 2) AS n; GRANT ALL ON t TO beta", "ok"},
 		{other, stagedStep(1, "UPDATE alpha.t SET n = 0"), "not its organisation's own"},
+		{owner, "CREATE TABLE hidden AS SELECT 1 AS n; " +
+			"CREATE FUNCTION peek() RETURNS int LANGUAGE plpgsql SECURITY DEFINER AS " +
+			"'BEGIN RETURN (TABLE alpha.hidden); END'; GRANT EXECUTE ON FUNCTION peek TO beta", "ok"},
+		{other, stagedStep(1, "") + "; DO 'BEGIN PERFORM alpha.peek(); END'", "may not read all"},
 		{owner, all, "ok"},
 		{owner, stagedCommit, "does not hold complete rows"},
 		{owner, mergeStep(8, 9), "does not hold complete rows"},
@@ -264,7 +268,7 @@ func TestStagedJobsOfADishonestMember(t *testing.T) {
 		{owner, "REVOKE ALL ON t FROM beta", "ok"},
 		{owner, stagedCommit, "40001"},
 	} {
-		if got := x.Command("exec as="+c[0], c[1]); !strings.Contains(got, c[2]) {
+		if got := x.Command("exec atomic as="+c[0], c[1]); !strings.Contains(got, c[2]) {
 			t.Fatalf("%q: %s", c, got)
 		}
 	}
