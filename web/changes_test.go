@@ -145,6 +145,7 @@ func (c *console) writes(key string) {
 
 	c.enter("DROP MATERIALIZED VIEW clearing.bills")
 	c.press("Sign and run")
+	c.press("Yes, sign")
 	c.has(".signing [role=alert]", "clearing")
 	c.enter(raise)
 	c.press("Sign and run")
@@ -176,6 +177,7 @@ func (c *console) approves(key string) {
 	}
 	c.shoot("proposal")
 	c.press("Approve as beta")
+	c.press("Yes, sign as beta")
 	c.has("h1", "passed")
 	c.has(".diff ins b", "4")
 

@@ -58,6 +58,7 @@ func TestPrivateDatabaseInBrowser(t *testing.T) {
 	c.enter("UPDATE notes SET n = 2")
 	c.Choose(".keyfile input", keyFile(t, key, false))
 	c.press("Sign and run as weir")
+	c.press("Yes, sign")
 	c.Shows("Committed in block")
 	c.enter("SELECT t || n FROM ab.public.notes")
 	c.has("td", "in ab2")

@@ -13,7 +13,8 @@
 // does the arithmetic.
 //
 // The console writes only by signing a transaction with a key that the user has loaded into the
-// page (lib/signer.js). That key is never sent or stored.
+// page (lib/signer.js). That key is never sent or stored. lib/write.js follows the transaction
+// until it is decided.
 //
 // To prevent cross-site scripting, pages put user data only into text nodes and attributes, never
 // into markup, and display control characters as escapes. Nothing is fetched from another host.

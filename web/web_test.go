@@ -147,11 +147,14 @@ type console struct {
 	*browser.Page
 	conn        *pgconn.PgConn
 	genesisHash string
+	genesisFile string
 	// query, if set, is proven in place of the requested one. forge alters the rows in proofs.
 	query atomic.Pointer[string]
 	forge atomic.Bool
 	// loseReceipt drops the response to the next transaction.
 	loseReceipt atomic.Bool
+	// loseAll drops the responses to all transactions, and away those to all requests for data.
+	loseAll, away atomic.Bool
 }
 
 // substituted is the header of a request whose query was replaced. Its proof is not forged as well.
@@ -159,7 +162,7 @@ const substituted = "X-Substituted"
 
 // openConsole runs a script on a node, and opens a browser.
 func openConsole(t *testing.T, n *nodetest.Network, script string) *console {
-	c := &console{}
+	c := &console{genesisFile: n.GenesisFile()}
 	genesis, err := os.ReadFile(n.GenesisFile())
 	if err != nil {
 		t.Fatal(err)
@@ -172,7 +175,8 @@ func openConsole(t *testing.T, n *nodetest.Network, script string) *console {
 	proxy := proxytest.New(t, n.URL())
 	proxy.ErrorHandler = func(http.ResponseWriter, *http.Request, error) {} // the page has gone
 	proxy.ModifyResponse = func(r *http.Response) error {
-		if r.Request.URL.Path == api.PathTx && c.loseReceipt.Swap(false) {
+		if r.Request.URL.Path == api.PathTx && (c.loseReceipt.Swap(false) || c.loseAll.Load()) ||
+			c.away.Load() && strings.HasPrefix(r.Request.URL.Path, "/v1/") {
 			return io.ErrUnexpectedEOF
 		}
 		if r.Request.URL.Path != api.PathProve || !c.forge.Load() ||
@@ -258,6 +262,9 @@ func TestInBrowser(t *testing.T) {
 		{"wall without a time column", c.wallWithoutTime},
 		{"wall", c.wall},
 		{"wall of a lying node", c.lyingNode},
+		{"totals", c.totals},
+		{"verdicts", c.verdicts},
+		{"the present", c.present},
 	} {
 		t.Log(part.name)
 		part.run()

@@ -284,7 +284,12 @@ type Result struct {
 	Notices []string    `json:"notices,omitempty"`
 	// Linearizable confirms that the node has honored ParamLinearizable.
 	Linearizable bool `json:"linearizable,omitempty"`
+	// Roles says of each column whether it is a key, and how it combines over rows. See ParamRoles.
+	Roles []string `json:"roles,omitempty"`
 }
+
+// ParamRoles, set to true, asks for Result.Roles.
+const ParamRoles = "roles"
 
 // How current the answer to a query, or its proof, has to be, and how a node says that it lags.
 const (

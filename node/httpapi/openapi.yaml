@@ -40,6 +40,7 @@ paths:
         - $ref: "#/components/parameters/linearizable"
         - $ref: "#/components/parameters/search_path"
         - $ref: "#/components/parameters/search_path_of"
+        - { name: roles, in: query, description: "Add `roles` to a JSON result.", schema: { type: boolean } }
       requestBody: { $ref: "#/components/requestBodies/Query" }
       responses:
         "200":
@@ -621,6 +622,7 @@ components:
         height: { type: integer, description: "The block as of which the rows were read." }
         notices: { type: array, items: { type: string }, description: "Warnings, such as those about failed rows of views, and the messages of `RAISE`." }
         linearizable: { type: boolean, description: "Confirms that the read was linearizable." }
+        roles: { type: array, items: { type: string }, description: "For each column, as the plan and all views below it show: `key`; `sum`, `max` or `min` if its values combine so; `value` for an aggregate that does not; `window` for the end of overlapping windows, across which nothing may be added; otherwise empty." }
     Lineage:
       type: object
       required: [height, rows]

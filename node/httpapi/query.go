@@ -21,7 +21,7 @@ func (s *Server) query(w http.ResponseWriter, r *http.Request) error {
 		if wantsArrow(r) {
 			return s.queryArrow(ctx, w, q)
 		}
-		res, err := s.backend.Query(ctx, q.SQL, q.Params...)
+		res, err := s.backend.Query(withRoles(ctx, r), q.SQL, q.Params...)
 		if err != nil {
 			return err
 		}

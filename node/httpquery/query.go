@@ -14,6 +14,7 @@ import (
 	"weir/node/session"
 	"weir/stream/batch"
 	"weir/stream/engine"
+	"weir/stream/roles"
 	"weir/stream/value"
 )
 
@@ -22,6 +23,7 @@ type Result struct {
 	Fields   []value.Field
 	Height   int64
 	Notices  []string
+	Roles    []string // of the fields, if the request asks for them
 	Settings value.Settings
 	Rows     Rows
 	// Check, if set, returns an error once the rows must no longer be delivered.
@@ -56,6 +58,11 @@ func Evaluate(
 	}
 	for _, f := range q.Columns {
 		out.Fields = append(out.Fields, value.Field{Name: f.Name, Type: f.Type})
+	}
+	if httpapi.WantsRoles(ctx) && q.Plan != nil {
+		for _, role := range roles.Of(q.State.Catalog(), q.Plan) {
+			out.Roles = append(out.Roles, string(role))
+		}
 	}
 	var missing []*pgwire.Error
 	var raised []*pgwire.Error
@@ -110,6 +117,7 @@ func (r *Result) HeldText(ctx context.Context) (*api.Result, error) {
 func (r *Result) Text() *api.Result {
 	out := &api.Result{
 		Height: r.Height, Notices: r.Notices, Columns: []api.Column{}, Rows: [][]*string{},
+		Roles: r.Roles,
 	}
 	for _, f := range r.Fields {
 		out.Columns = append(out.Columns, api.Column{Name: f.Name, Type: f.Type.String()})

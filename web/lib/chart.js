@@ -138,17 +138,16 @@ export function Bars({ items, name }) {
 /**
  * Whether a result can be drawn: it needs a measure, and a time or several categories.
  * @param {{columns: import("./series.js").Column[], rows: import("./series.js").Row[]}} answer
- * @param {number[]} [key]
  * @returns {boolean}
  */
-export function drawable({ columns, rows }, key) {
-  const { time, categories, measures } = rolesOf(columns, key);
+export function drawable({ columns, rows }) {
+  const { time, categories, measures } = rolesOf(columns);
   return measures.length > 0 && (time >= 0 ? rows.length > 0 : categories.length > 0 && rows.length > 1);
 }
 
 /**
  * The section with the chart of a drawable result, and a choice of its measures.
- * @extends {Component<{answer: object, keyed?: number[], first?: number, note?: unknown}>}
+ * @extends {Component<{answer: object, first?: number, note?: unknown}>}
  */
 export class Chart extends Component {
   /** @returns {Curves} the same object until the rows or the measure change */
@@ -160,8 +159,8 @@ export class Chart extends Component {
     return this.cache.curves;
   }
 
-  render({ answer: { columns, rows }, keyed, first, note }, { chosen = first }) {
-    const roles = rolesOf(columns, keyed), { time, categories, measures } = roles;
+  render({ answer: { columns, rows }, first, note }, { chosen = first }) {
+    const roles = rolesOf(columns), { time, categories, measures } = roles;
     const column = measures.includes(chosen) ? chosen : defaultMeasure(columns, measures), { name } = columns[column];
     const curves = time >= 0 && this.curves(rows, roles, column), zone = curves && zoneOf(columns[time].type);
     const scope = !curves ? rows.length > BARS && `The first ${BARS} rows.`

@@ -43,13 +43,15 @@ export class Inputs extends Component {
 
 /** Fetches and shows the lineage of a query. Its children follow the rows. */
 export class Lineage extends Component {
-  componentDidMount() {
+  componentDidMount() { this.trace(); }
+  trace = () => {
     const { signal } = (this.gone = new AbortController());
+    this.setState({ error: null });
     this.props.fetch(signal).then((lineage) => this.setState({ lineage }), (error) => signal.aborted || this.setState({ error }));
-  }
+  };
   componentWillUnmount() { this.gone.abort(); }
   render({ children }, { lineage, error }) {
-    if (error) return html`<${Failure} error=${error} />`;
+    if (error) return html`<${Failure} error=${error} onRetry=${this.trace} />`;
     if (!lineage) return html`<p class="soft" role="status">Tracing the row.</p>`;
     return html`<${Inputs} lineage=${lineage} />${lineage.rows.length > 0 && children}`;
   }

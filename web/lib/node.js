@@ -17,13 +17,13 @@ export const flag = database && ` --database ${database}`;
 
 /** An error response from the node, or a failure to reach it. */
 export class Refusal extends Error {
-  constructor(message, { sqlstate = "", hint = "", position = 0, status = 0, code = 0 } = {}) {
+  constructor(message, { sqlstate = "", hint = "", detail = "", position = 0, status = 0, code = 0 } = {}) {
     super(message);
-    Object.assign(this, { sqlstate, hint, position, status, code });
+    Object.assign(this, { sqlstate, hint, detail, position, status, code });
   }
 }
 
-const silent = () => new Refusal("This node is not responding.", { hint: "The page retries automatically." });
+const silent = () => new Refusal("This node is not responding.");
 
 const TOKEN = "weir token";
 
@@ -74,7 +74,8 @@ async function call(path, { headers, anonymous, below = base, ...options } = {})
   if (response.ok) return response;
   const body = await response.json().catch(() => ({}));
   const refusal = new Refusal(body.message ?? `The node returned status ${response.status}.`, { ...body, status: response.status });
-  if (who && sent === token && refusal.sqlstate === "28000") hooks.refused(refusal);
+  // A result code concerns the key that has signed a transaction, not the token.
+  if (who && sent === token && refusal.sqlstate === "28000" && !refusal.code) hooks.refused(refusal);
   throw refusal;
 }
 
@@ -106,7 +107,7 @@ export const genesis = async () => new Uint8Array(await (await call("/v1/genesis
 let pathOfRole = "";
 
 /** Makes queries use the default search path of a role, or without one that of the node. */
-export function resolveNamesAs(role) { pathOfRole = role ? `?${new URLSearchParams({ search_path_of: role })}` : ""; }
+export function resolveNamesAs(role) { pathOfRole = role ? `&${new URLSearchParams({ search_path_of: role })}` : ""; }
 
 /** Submits a signed transaction, and returns its receipt. */
 export const submit = async (body) =>
@@ -116,11 +117,17 @@ export const submit = async (body) =>
 export const preview = async (request, signal) =>
   (await call("/v1/preview", { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(request), signal })).json();
 
-/** Runs a query, and returns its rows as text, their height, and the elapsed milliseconds. */
+/** Runs a query, and returns its columns with their roles, its rows as text, their height, and the elapsed milliseconds. */
 export async function query(sql, signal) {
   const began = performance.now();
-  const answer = await (await post(`/v1/query${pathOfRole}`, sql, signal)).json();
-  return { ...answer, ms: performance.now() - began };
+  const { columns = [], roles = [], ...answer } = await (await post(`/v1/query?roles=true${pathOfRole}`, sql, signal)).json();
+  return { ...answer, columns: columns.map((c, i) => ({ ...c, role: roles[i] })), ms: performance.now() - began };
+}
+
+/** Returns a proven answer with the roles of an unverified one, if that has the same columns. */
+export function withRolesOf({ columns }, proven) {
+  const same = columns.length === proven.columns.length && columns.every((c, i) => c.name === proven.columns[i].name);
+  return same ? { ...proven, columns: proven.columns.map((c, i) => ({ ...c, role: columns[i].role })) } : proven;
 }
 
 /**

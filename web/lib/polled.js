@@ -13,7 +13,7 @@ export async function records(sql, signal, json = []) {
 export const recordsIfAny = (...args) => records(...args).catch((error) => (error.sqlstate === "42P01" ? [] : Promise.reject(error)));
 
 /**
- * Calls `load(signal)` initially and when `version` changes, one call at a time, and renders `show(value, reload)`.
+ * Calls `load(signal)` initially and when `version` changes, one call at a time, and renders `show(value)`.
  * After a failure, it keeps the last value below the error.
  */
 export class Polled extends Component {
@@ -29,9 +29,8 @@ export class Polled extends Component {
     this.busy = false;
     if (!signal.aborted) this.setState(update);
   }
-  reload = () => { this.loaded = null; this.setState({}); };
   render({ show }, { value, error }) {
     return html`${error && html`<div class="failed" role="alert"><${Failure} error=${error} /></div>`}
-      ${value !== undefined ? show(value, this.reload) : !error && html`<p class="soft" role="status">Loading.</p>`}`;
+      ${value !== undefined ? show(value) : !error && html`<p class="soft" role="status">Loading.</p>`}`;
   }
 }

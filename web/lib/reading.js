@@ -39,7 +39,7 @@ export class Unproven extends Error {
  */
 async function queryOf(relation, signal) {
   const { columns, key } = relation, from = qualified(relation), leading = columns[key[0]];
-  const time = isTime(leading?.type ?? "") ? leading : columns[rolesOf(columns, key).time]; // a key range has a short proof
+  const time = isTime(leading?.type ?? "") ? leading : columns[rolesOf(columns).time]; // a key range has a short proof
   let since = "";
   if (time && relation.rows > WALL_ROWS) {
     const { rows: [[last]] } = await node.query(`SELECT max(${quoted(time.name)}) FROM ${from}`, signal);
@@ -76,7 +76,9 @@ async function proven(sql, root, signal) {
 export async function read(relation, root) {
   const signal = AbortSignal.timeout(TIMEOUT), { sql, since } = await queryOf(relation, signal);
   const proof = root ? await proven(sql, root, signal) : undefined;
-  const answer = proof ? proof.answer : await node.query(sql, signal);
+  // Of a verified reading, only the roles are the node's word. The wall names each operation that it applies.
+  const unverified = await node.query(proof ? `SELECT * FROM ${qualified(relation)} LIMIT 0` : sql, signal);
+  const answer = proof ? node.withRolesOf(unverified, proof.answer) : unverified;
   if (answer.rows.length > WALL_ROWS) {
     throw new node.Refusal(`${nameOf(relation)} has more than ${count(WALL_ROWS)} rows${since && ` with ${since}`}, the limit of the wall.`,
       { hint: "Choose a view with fewer groups." });

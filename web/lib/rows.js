@@ -34,7 +34,7 @@ export function question(relation, limit = MOST) {
   if (relation.kind === "stream") {
     return `SELECT weir_offset, * FROM ${qualified(relation)} WHERE weir_offset >= ${Math.max(0, (relation.next ?? 0) - limit)} ORDER BY weir_offset DESC LIMIT ${limit}`;
   }
-  const timed = (relation.plain || relation.rows <= TIMED) && relation.columns[rolesOf(relation.columns, relation.key).time]; // newest first, like late rows
+  const timed = (relation.plain || relation.rows <= TIMED) && relation.columns[rolesOf(relation.columns).time]; // newest first, like late rows
   const by = relation.columns.some((c) => c.name === "weir_offset") ? "weir_offset"
     : (timed || (relation.rows <= SORTED && relation.columns[measure(relation)]))?.name;
   const order = by ? ` ORDER BY ${quoted(by)} DESC` : "";
@@ -84,21 +84,21 @@ export class Live extends Component {
     if (this.asking || this.gone || height === this.height || Date.now() - (this.asked ?? 0) < OFTEN) return;
     Object.assign(this, { asking: true, asked: Date.now() });
     try {
-      if (await this.changed(relation, height)) {
+      if (await this.changed(relation, height) || this.state.error || relation.errors !== this.errors) {
         const answer = await node.query(question(relation, rolesOf(relation.columns).time >= 0 ? DRAWN : MOST));
         if (!this.gone) this.setState({ answer, error: null });
         if (relation.plain) this.asked += REST * (Date.now() - this.asked);
         clearTimeout(this.timer);
         this.timer = setTimeout(() => this.setState({}), FRESH + 50); // remove the highlights
       }
-      this.height = height;
+      Object.assign(this, { height, errors: relation.errors });
     } catch (error) {
       if (!this.gone) this.setState({ error });
     }
     this.asking = false;
   }
 
-  /** Returns whether the rows have changed since the last refresh, and records the changes. */
+  /** Returns whether the rows may have changed since the last refresh, and records the changes. */
   async changed(relation, height) {
     const now = Date.now(), first = this.height === undefined;
     for (const [key, { at }] of this.marks) if (now - at > FRESH) this.marks.delete(key);
@@ -108,7 +108,7 @@ export class Live extends Component {
       for (let i = Math.max(seen, relation.next - MOST); !first && i < relation.next; i++) {
         this.marks.set(JSON.stringify([String(i)]), { at: now, before: null });
       }
-      return first || relation.private || seen !== relation.next;
+      return true; // rows can also be retracted, erased or expire
     }
     if (first || relation.of || relation.plain) return true;
     // If the changes are too many or no longer available, the rows are refreshed without highlights.
@@ -128,14 +128,14 @@ export class Live extends Component {
   };
 
   render({ relation, onWhy }, { answer, error, all }) {
-    if (error && !answer) return html`<${Part} title="Rows"><${Failure} error=${error} /><//>`;
+    if (error) return html`<${Part} title="Rows"><${Failure} error=${error} /><//>`;
     if (!answer) return html`<${Part} title="Rows"><p class="soft" role="status">Loading.</p><//>`;
     const { columns } = answer, rows = answer.rows.slice(0, MOST), stream = relation.kind === "stream";
-    const keyed = stream ? [] : keyOf(relation), partial = answer.rows.length === DRAWN && (relation.plain || relation.rows > DRAWN);
+    const partial = answer.rows.length === DRAWN && (relation.plain || relation.rows > DRAWN);
     const note = stream ? "Newest first. New rows are highlighted."
       : relation.of || relation.plain ? "" : "Recent changes are highlighted, with the previous value.";
     const rest = (relation.plain || relation.private ? rows.length === MOST : rows.length < (relation.rows ?? 0)) ? `the ${stream ? "last" : "first"} ${some(rows.length, "row")}` : `all ${rows.length}`;
-    return html`${!relation.of && !relation.system && drawable(answer, keyed) && html`<${Chart} answer=${answer} keyed=${keyed}
+    return html`${!relation.of && !relation.system && drawable(answer) && html`<${Chart} answer=${answer}
         first=${measure(relation)} note=${partial && `Of ${count(DRAWN)} ${relation.plain ? "" : `of the ${count(relation.rows)} `}rows.`} />`}
       <${Part} title="Rows" note=${note}>
       ${rows.length ? html`<${Rows} caption="Rows" columns=${columns} rows=${all ? rows : rows.slice(0, SHOWN)} keyOf=${this.keyOf}

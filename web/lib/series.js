@@ -3,7 +3,7 @@
 import { compare } from "./decimal.js";
 import { isNumber, isTime } from "./text.js";
 
-/** @typedef {{name: string, type: string}} Column */
+/** @typedef {{name: string, type: string, role?: string}} Column see the roles of POST /v1/query */
 /** @typedef {(string | null)[]} Row values in PostgreSQL's text format */
 /** @typedef {{time: number, categories: number[], measures: number[]}} Roles column indexes; time is -1 if absent */
 /** @typedef {{label: string, value: string | null}} Item */
@@ -54,24 +54,21 @@ const isQuantity = (column) => !isInteger(column) || isNamed(QUANTITY, column);
 export const defaultMeasure = (columns, measures) => measures.find((i) => isQuantity(columns[i])) ?? measures.at(-1);
 
 /**
- * Assigns the columns of a result to their roles in a chart.
+ * Assigns the columns of a result to their roles in a chart. Names matter only for columns of which the plan says
+ * nothing, and those are never added up.
  * @param {Column[]} columns
- * @param {number[]} [key] the key columns of a relation
- * @param {boolean[]} [aggregates] which columns are known to be results of aggregate functions
  * @returns {Roles}
  */
-export function rolesOf(columns, key = [], aggregates = []) {
-  const all = columns.map((_, i) => i), keyed = key.filter((i) => i < columns.length);
-  const timed = (i) => isTime(columns[i].type);
-  const time = all.find((i) => timed(i) && keyed.includes(i)) ?? all.find(timed) ?? -1;
-  const measures = all.filter((i) => isNumber(columns[i].type) && !keyed.includes(i) && !identifies(columns[i]));
-  // In rows such as (hour, orders), or (meter, at, kwh) unless meter could be a count, the leading integer is a category.
-  const first = all.find((i) => !columns[i].name.startsWith("weir_"));
-  if (!keyed.length && measures.length > 1 && measures[0] === first && !isQuantity(columns[first]) && !aggregates[first]
-    && (columns[first].type !== "bigint" || measures.length === all.length)) measures.shift();
-  const categories = (keyed.length ? keyed : all)
-    .filter((i) => !timed(i) && !measures.includes(i) && !columns[i].name.startsWith("weir_"));
-  return { time, categories, measures };
+export function rolesOf(columns) {
+  const all = [...columns.keys()].filter((i) => !columns[i].name.startsWith("weir_"));
+  const having = (role) => all.filter((i) => (columns[i].role ?? "") === role), timed = (i) => isTime(columns[i].type);
+  const keys = [...having("window"), ...having("key")], plain = having("");
+  const time = [...keys, ...plain].find(timed) ?? -1;
+  const measures = all.filter((i) => isNumber(columns[i].type) && !keys.includes(i) && (columns[i].role || !identifies(columns[i])));
+  // In plain rows such as (meter, at, kwh), the leading integer is a category.
+  if (!keys.length && measures.length > 1 && measures[0] === all[0] && plain[0] === all[0] && !isQuantity(columns[all[0]])) measures.shift();
+  const labels = (list) => list.filter((i) => !timed(i) && !measures.includes(i));
+  return { time, measures, categories: labels(labels(keys).length ? keys : plain) };
 }
 
 /** @type {(row: Row, categories: number[]) => string} */

@@ -2,15 +2,14 @@
 // only in the memory of this page. A node accepts no unsigned write, so another site cannot make the browser write.
 import { html, Component } from "./html.js";
 import { concat, decrypt, fromHex, parse, privateKey, utf8 } from "./keyfile.js";
-import { Failure, sentence } from "./parts.js";
+import { Failure, Note, sentence } from "./parts.js";
+import { Script } from "./sql.js";
 import { codes, count, plain, short, some } from "./text.js";
 import * as node from "./node.js";
+import * as writing from "./write.js";
 
 const MAX_FILE = 100_000; // bytes of a key file
 const VALID_BLOCKS = 800; // the limit is 1,000, and nodes may lag
-const UNDECLARED_WORK = 1_000, MAX_WORK = 1_999_999;
-const PATIENCE = 30_000, PAUSE = 1_000; // milliseconds for which, and after which, a transaction is sent again
-const NONCE_USED = 13, POOL_FULL = 40, WAITING_FULL = 41, BLOCK_WORK = 44; // result codes
 
 /** @type {{key: CryptoKey, public: string, roles: string[], role: string} | null} */
 let loaded = null;
@@ -43,39 +42,11 @@ async function envelope({ signer, status, nonce, quota, statements }) {
   return concat([1, 1], new Uint8Array(await crypto.subtle.sign("Ed25519", signer.key, digest)), uint32(header.length), header);
 }
 
-/** Sends the same bytes until the network has applied or rejected them. */
-async function decide(bytes) {
-  for (let doubtful = false, end = Date.now() + PATIENCE; ; await new Promise((done) => setTimeout(done, PAUSE))) {
-    try {
-      return await node.submit(bytes);
-    } catch (error) {
-      if (doubtful && error.code === NONCE_USED) return {}; // only an earlier attempt can have used this random nonce
-      const full = error.code === POOL_FULL || error.code === WAITING_FULL, lost = !error.code && !(error.status >= 400 && error.status < 500);
-      if (error.code && !full) throw error;
-      doubtful ||= lost;
-      if ((full || lost) && Date.now() < end) continue;
-      throw doubtful ? Object.assign(new Error("It is not known whether the transaction was applied."),
-        { hint: "Running it again can apply it twice. Look at the data first." }) : error;
-    }
-  }
-}
-
-/**
- * Applies statements atomically, and at most once: all signatures of them have the same nonce and expiry.
- * @param {string[]} statements
- * @returns {Promise<object>} the receipt, which is empty if the first one was lost
- */
-async function execute(statements) {
-  const body = { signer: loaded, status: await node.status(), nonce: crypto.getRandomValues(new BigUint64Array(1))[0] | 1n, quota: 0, statements };
-  for (;;) {
-    try {
-      return await decide(await envelope(body));
-    } catch (error) {
-      if (/by an append operation/.test(error.message)) error.hint ||= "The console cannot do that. Use weir sql, psql or weir load.";
-      if (error.code !== BLOCK_WORK || body.quota === MAX_WORK) throw error;
-      body.quota = Math.min(16 * (body.quota || UNDECLARED_WORK), MAX_WORK);
-    }
-  }
+/** Starts a write. All signatures of its statements have the same nonce and expiry, so at most one applies. */
+function execute(topic, statements) {
+  const signer = loaded, nonce = crypto.getRandomValues(new BigUint64Array(1))[0] | 1n;
+  let status;
+  writing.begin(topic, statements, async (quota) => envelope({ signer, status: (status ??= await node.status()), nonce, quota, statements }));
 }
 
 /** Asks for a key file, or shows the loaded key. */
@@ -128,33 +99,67 @@ class KeyChooser extends Component {
   }
 }
 
+/** @type {(element: HTMLElement | null) => void} */
+const focus = (element) => { element?.focus(); };
+
+/** The topics of the mounted Sign components. */
+const offered = new Set();
+
 /**
- * Asks for a key, and then offers `choices`, each with a `title` and the `statements` that it signs. Only a click signs.
- * With `once`, the choices disappear after a success.
+ * Asks for a key, and then offers `choices`, each with a `title`, the `statements` that it signs, and optionally a
+ * `question` that must be confirmed first. Only a click signs. `topic` ties the component to its write.
  */
 export class Sign extends Component {
-  async sign(statements) {
-    if (this.busy) return; // a second click can precede the render that disables the button
-    this.busy = true;
-    this.setState({ receipt: null, error: null });
-    const outcome = await execute(statements).then((receipt) => ({ receipt }), (error) => ({ error }));
-    this.busy = false;
-    this.setState(outcome);
-    if (outcome.receipt) this.props.onApplied?.();
+  componentWillMount() { offered.add(this.props.topic); }
+  componentWillUnmount() { offered.delete(this.props.topic); }
+  sign({ statements }) {
+    this.setState({ asking: null });
+    execute(this.props.topic, statements);
   }
-  render({ world, choices, once }, { receipt, error }) {
+  buttons(asking) {
+    const role = codes(loaded.role);
+    if (asking) return html`<div class="note wait" role="alert"><strong>${asking.question}</strong><div class="actions">
+      <button ref=${focus} onClick=${() => this.setState({ asking: null })}>Cancel</button>
+      <button class="main" onClick=${() => this.sign(asking)}>Yes, sign as ${role}</button></div></div>`;
+    return html`<div class="actions">${this.props.choices.map((c, i) => html`<button class=${i ? null : "main"}
+      onClick=${() => (c.question ? this.setState({ asking: c }) : this.sign(c))}>${c.title} as ${role}</button>`)}</div>`;
+  }
+  render({ world, topic, choices }, { asking }) {
+    const write = writing.current(), own = write?.topic === topic, done = own && (write.state === "committed" || write.state === "unknown");
     return html`<div class="signing">
-      ${loaded && choices.length > 0 && !(once && receipt) && html`<div class="actions">${choices.map((c, i) => html`
-        <button class=${i ? null : "main"} disabled=${this.busy} onClick=${() => this.sign(c.statements)}>${c.title} as ${codes(loaded.role)}</button>`)}</div>`}
-      ${this.busy && html`<p class="soft" role="status">Waiting for a block.</p>`}
-      ${error && html`<div role="alert"><${Failure} error=${error} /></div>`}
-      ${receipt && html`<${Receipt} ...${receipt} />`}
-      ${choices.length > 0 && html`<${KeyChooser} world=${world} onChange=${() => this.setState({})} />`}</div>`;
+      ${loaded && choices.length > 0 && !done && !writing.undecided() && this.buttons(asking)}
+      ${own ? html`<${Outcome} ...${write} />` : writing.undecided() && html`<p>Another transaction has to be decided first.</p>`}
+      ${done && choices.length > 0 && html`<button class="quiet" onClick=${writing.dismiss}>Prepare another transaction</button>`}
+      ${choices.length > 0 && html`<${KeyChooser} world=${world} onChange=${writing.hooks.changed} />`}</div>`;
   }
+}
+
+/** Shows the write of this tab on any page that does not show it itself. It must be rendered after the page. */
+export function Outstanding() {
+  const write = writing.current();
+  if (!write || offered.has(write.topic) || seen.has(write)) return null;
+  return html`<section class="signing outstanding" aria-label="Your last transaction"><${Script} text=${write.statements.join(";\n")} />
+    <${Outcome} ...${write} elsewhere />
+    ${!writing.undecided() && html`<button class="quiet" onClick=${writing.dismiss}>Dismiss</button>`}</section>`;
+}
+
+/** The decided writes whose outcome has been shown where they were signed. */
+const seen = new WeakSet();
+
+/** @param {import("./write.js").Write & {elsewhere?: boolean}} props */
+function Outcome({ state, delay, receipt, error, elsewhere }) {
+  if (!elsewhere && !writing.undecided()) seen.add(writing.current());
+  if (state === "committed") return html`<${Receipt} ...${receipt} />`;
+  if (state === "refused") return html`<div role="alert"><${Failure} error=${error} />
+    ${/by an append operation/.test(error.message) && html`<p>The console cannot do that. Use weir sql, psql or weir load.</p>`}</div>`;
+  if (state === "unknown") return html`<div role="alert"><${Note} tone="stop" title="It is not known whether the transaction was applied.">
+    ${plain(sentence(error.message))} It can no longer apply, so the data shows whether it has.<//></div>`;
+  return html`<p class="soft" role="status">Waiting for a block.${delay
+    && html` ${plain(sentence(delay))} This tab keeps sending the same transaction, even after a reload. It applies at most once.`}</p>`;
 }
 
 const Receipt = ({ height, late, rejected, notices = [] }) => html`<div class="note" role="status">
   <strong>Committed${height > 0 && ` in block ${count(height)}`}.</strong>
   ${late > 0 && html`<p>${some(late, "row")} arrived late.</p>`}
   ${rejected > 0 && html`<p><strong class="wait">The stream rejected ${some(rejected, "row")}.</strong></p>`}
-  ${notices.map((n) => html`<p>${plain(sentence(n.message))} ${plain(n.hint ?? "")}</p>`)}</div>`;
+  ${notices.map((n) => html`<p>${plain([sentence(n.message), n.detail, n.hint].filter(Boolean).join(" "))}</p>`)}</div>`;

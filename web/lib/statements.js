@@ -44,7 +44,7 @@ function tokenEnd(sql, start, from) {
  */
 function split(sql) {
   const out = [], next = new RegExp(START, "g");
-  let from = 0, tokens = [];
+  let from = 0, tokens = [], depth = 0; // of BEGIN ATOMIC, and of CASE within it
   const close = (end) => {
     if (tokens.length) out.push({ text: sql.slice(from, end).trim(), words: tokens.join(" ").toLowerCase() });
     [from, tokens] = [end + 1, []];
@@ -52,7 +52,10 @@ function split(sql) {
   for (let found; (found = next.exec(sql));) {
     const end = tokenEnd(sql, found[0], next.lastIndex), comment = /^(--|\/\*)/.test(found[0]) && end <= sql.length;
     next.lastIndex = Math.min(end, sql.length);
-    if (found[0] === ";") close(found.index);
+    const word = found[0].toLowerCase();
+    if (depth ? word === "case" : word === "atomic" && tokens.at(-1)?.toLowerCase() === "begin") depth++;
+    else if (depth && word === "end") depth--;
+    if (word === ";" && !depth) close(found.index);
     else if (!comment) tokens.push(sql.slice(found.index, end));
   }
   close(sql.length);
@@ -64,6 +67,14 @@ export function writes(sql) {
   const all = split(sql).map(({ words }) => words);
   return all.length > 0 && all.every((words) => WRITE.test(words) || (all.length > 1 && words.startsWith("with ")));
 }
+
+const LOSES = /^(update|delete|merge|truncate|erase|drop|reassign|call|do) |^(with|insert) .* (update|delete) |^alter .* (drop|type|owner) /s;
+
+/**
+ * Whether a statement can lose rows or rights. What a procedure does is not known here.
+ * @type {(sql: string) => boolean}
+ */
+export const irreversible = (sql) => split(sql).some(({ words }) => LOSES.test(words) && !words.startsWith("call propose "));
 
 /** Validators refuse these statements too, but only once their passwords are in a block. */
 const CREDENTIALS = [

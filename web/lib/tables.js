@@ -27,6 +27,8 @@ export class Tables {
   get streams() { return this.all.filter((r) => r.kind === "stream"); }
   get tables() { return this.all.filter((r) => r.kind === "table" && !r.system); }
   get system() { return this.all.filter((r) => r.system && !r.of); }
+  /** Changes whenever a definition does. */
+  get versions() { return this.all.map((r) => `${r.id}.${r.version}`).join(); }
   get parts() { return this.all.filter((r) => r.of); }
 
   /** Refreshes the relations if a block may have changed them. */
@@ -40,7 +42,7 @@ export class Tables {
     if (this.known && !brief) answer = await node.relations(false);
     const listed = answer.relations.map((r) => {
       const { columns, key, sql } = brief ? this.#old(r) : r;
-      return { ...r, columns: columns ?? [], key, sql };
+      return { ...r, columns: (columns ?? []).map((c, i) => (key.includes(i) ? { ...c, role: "key" } : c)), key, sql };
     });
     // A plain view has no state, and stores no rows that could be counted.
     for (const r of listed) if (r.kind === "view" && !r.of && !r.state) Object.assign(r, { plain: true, rows: undefined });

@@ -1,5 +1,5 @@
 // Computes the figures of the Wall page from the rows of one view: totals, a curve and a ranking. It renders
-// nothing. Values are combined only where the result is meaningful: sums are added, but averages never are.
+// nothing. Values are combined only as the role of their column says, which the node derives from the plan.
 import { add, compare } from "./decimal.js";
 import { labelOf, ranked, rolesOf, seconds } from "./series.js";
 
@@ -16,66 +16,6 @@ import { labelOf, ranked, rolesOf, seconds } from "./series.js";
  * @property {Measure[]} measures those that have a total come first
  */
 
-const QUOTED = /'(?:[^']|'')*'|"(?:[^"]|"")*"|--.*|\/\*[^]*?\*\//g;
-const NOT_ADDITIVE = /(^|_)(avg|average|mean|median|rate|ratio|share|pct|percent|rank|price|min|max|distinct|unique|running)(_|$)/i;
-
-/**
- * Returns the select list of a view's definition in lower case, with placeholders for quoted text.
- * @param {string} sql
- * @returns {string[]}
- */
-function selectList(sql) {
-  const text = sql.replace(QUOTED, (s) => (/^['"]/.test(s) ? "_" : " ")).toLowerCase(), items = [];
-  let depth = 0, from = -1;
-  for (const { 0: token, index } of text.matchAll(/[()[\],]|\b(?:select|from)\b/g)) {
-    if ("([".includes(token)) depth++;
-    else if (")]".includes(token)) depth--;
-    else if (depth === 0 && (from >= 0 || token === "select")) {
-      if (from >= 0) items.push(text.slice(from, index).trim());
-      if (token === "from") break;
-      from = index + token.length;
-    }
-  }
-  return items;
-}
-
-/**
- * Recognises sum, count, max and min in an item of a select list, also within a cast, round or coalesce.
- * @param {string} item
- * @returns {Merge}
- */
-function aggregateOf(item) {
-  const [start, name] = /^(?:(?:round|coalesce|cast)?\s*\(\s*)*(sum|count|max|min)\s*\((?!\s*distinct\b)/.exec(item) ?? [];
-  if (!name) return null;
-  let depth = 1, rest = "";
-  for (const c of item.slice(start.length).replace(/\)\s*filter\s*\(/, " ")) {
-    if (depth === 0) rest += c;
-    else depth += Number(c === "(") - Number(c === ")");
-  }
-  // Only a constant factor, as in sum(cents) / 100.0, keeps the values additive.
-  if (/[-+*/%^|]|\bover\b|[a-z]\s*\((?![\d, ]*\))/.test(rest.replace(/\*\s*[\d.]+|\/\s*\d+\.\d+/g, ""))) return null;
-  return name === "count" ? "sum" : name;
-}
-
-/**
- * Determines how each column of a relation combines across rows.
- * @param {string} sql the relation's definition
- * @param {import("./series.js").Column[]} columns
- * @returns {Merge[]}
- */
-export function mergesOf(sql, columns) {
-  const items = selectList(sql), bare = sql.replace(QUOTED, "_");
-  if (/\b(rollup|cube|grouping\s+sets)\s*\(/i.test(bare)) return columns.map(() => null); // it has subtotals
-  const opaque = /\b(avg|stddev\w*|var_\w+|variance|percentile_\w+|max|min)\s*\(|\bover\b|\(\s*distinct\b/i.test(bare);
-  return columns.map(({ name }, i) => {
-    const item = items.length === columns.length ? items[i] : null;
-    if (item && /\b(sum|count|max|min)\s*\(/.test(item)) return aggregateOf(item);
-    if (NOT_ADDITIVE.test(name)) return null;
-    // A plain column may come from a subquery, and is added only if nothing there could forbid it.
-    return !opaque && !item?.includes("/") ? "sum" : null;
-  });
-}
-
 /**
  * Combines a column of several rows. Like an aggregate function, it ignores NULL.
  * @param {Row[]} rows
@@ -90,15 +30,7 @@ function combine(rows, column, merge) {
 }
 
 /** @type {(rows: Row[], keyOf: (row: Row) => string) => Row[][]} */
-function groups(rows, keyOf) {
-  const out = new Map();
-  for (const row of rows) {
-    const key = keyOf(row);
-    if (!out.has(key)) out.set(key, []);
-    out.get(key).push(row);
-  }
-  return [...out.values()];
-}
+const groups = (rows, keyOf) => [...Map.groupBy(rows, keyOf).values()];
 
 /** @type {(rows: Row[], time: number) => Row[]} */
 function latest(rows, time) {
@@ -106,28 +38,14 @@ function latest(rows, time) {
   return rows.filter((row) => seconds(row[time]) === last);
 }
 
-/** @type {(rows: Row[], start: number, end: number) => boolean} */
-function overlap(rows, start, end) {
-  const windows = groups(rows, (row) => `${row[start]} ${row[end]}`)
-    .map(([row]) => [seconds(row[start]), seconds(row[end])]).sort((a, b) => a[0] - b[0]);
-  return windows.some(([from], i) => i > 0 && from < windows[i - 1][1]);
-}
-
 /**
- * @param {{sql?: string, key: number[]}} relation
- * @param {{columns: import("./series.js").Column[], rows: Row[]}} answer all columns of the relation
+ * @param {{columns: import("./series.js").Column[], rows: Row[]}} answer all columns of a relation
  * @returns {Summary}
  */
-export function summarise({ sql = "", key }, { columns, rows }) {
-  const aggregates = selectList(sql).map((item) => aggregateOf(item) !== null);
-  const roles = rolesOf(columns, key, aggregates), merges = mergesOf(sql, columns);
-  const [start, end] = ["window_start", "window_end"].map((name) => columns.findIndex((c) => c.name === name));
-  // Hopping and cumulating windows count each event several times. Sessions overlap, but share no events.
-  const repeats = roles.time >= 0 && (/\b(hop|cumulate)\s*\(/i.test(sql)
-    || (start >= 0 && end >= 0 && !/\bsession\s*\(/i.test(sql) && overlap(rows, start, end)));
-  if (repeats && end >= 0) roles.time = end;
-  const counted = repeats ? latest(rows, roles.time) : rows;
-  const window = repeats && counted.length ? `the window ${end >= 0 ? "that ends" : "of"} ${counted[0][roles.time]}` : "";
+export function summarise({ columns, rows }) {
+  const roles = rolesOf(columns), merges = columns.map(({ role }) => (["sum", "max", "min"].includes(role) ? role : null));
+  const overlap = columns[roles.time]?.role === "window", counted = overlap ? latest(rows, roles.time) : rows;
+  const window = overlap && counted.length ? `the window that ends ${counted[0][roles.time]}` : "";
   // Amounts of money are more interesting than counts.
   const rank = ({ merge, column }) => (merge === "sum" ? Number(/int/.test(columns[column].type)) : merge ? 2 : 3);
   const measures = roles.measures.map((column) => ({

@@ -49,15 +49,15 @@ export class Proposal extends Component {
     return { ...proposal, ...this.terms, id, votes, joint, missing: script?.missing ?? orgs.map((o) => o.org) };
   };
   render({ id, world }) {
-    return html`<${Polled} version=${world.tables.height} load=${this.load} show=${(p, reload) => (!p
+    return html`<${Polled} version=${world.tables.height} load=${this.load} show=${(p) => (!p
       ? html`<h1>Proposal ${id}</h1><${Part} title="Not found"><${Note} title="There is no proposal with this number.">
         <a href="#/changes">See all proposals</a>.<//><//>`
       : html`<h1>Proposal ${id} <span class="soft">by ${plain(p.org)}:</span> <${State} proposal=${p} /></h1>
         <${Text} proposal=${p} />
-        ${p.role && isPending(p) && html`<${Preview} request=${{ proposal: Number(id) }} />`}
+        ${p.role && isPending(p) && html`<${Preview} key=${world.tables.versions} request=${{ proposal: Number(id) }} />`}
         ${p.role && p.state === "passed" && html`<${Applied} id=${id} />`}
         <${Votes} proposal=${p} />
-        ${(this.votable ||= isPending(p)) && html`<${Vote} proposal=${p} world=${world} onApplied=${reload} />`}`)} />`;
+        ${(this.votable ||= isPending(p)) && html`<${Vote} proposal=${p} world=${world} />`}`)} />`;
   }
 }
 
@@ -90,11 +90,13 @@ function Votes({ proposal: { state, role, parties, joint, votes, missing, yes, n
 }
 
 /** Stays on the page after a deciding vote, because its receipt has the warnings of the script. */
-function Vote({ proposal, world, onApplied }) {
+function Vote({ proposal, world }) {
   const { id, digest } = proposal, pending = isPending(proposal);
-  const choice = (title, yes) => ({ title, statements: [`CALL vote(${id}, ${yes}, digest => '${digest}')`] });
+  const choice = (title, yes, question) => ({ title, question, statements: [`CALL vote(${id}, ${yes}, digest => '${digest}')`] });
   return html`<${Part} title="Your vote" note=${pending && "Sign with your organisation’s admin key, or for a script with a key that may approve."}>
-    <${Sign} world=${world} choices=${pending ? [choice("Approve", true), choice("Vote against", false)] : []} onApplied=${onApplied} />
+    <${Sign} world=${world} topic="proposal ${id}" choices=${!pending ? [] : [
+      choice("Approve", true, `Approve proposal ${id}? If yours is the deciding vote, it cannot be taken back.`),
+      choice("Vote against", false, `Vote against proposal ${id}? That can end it for good.`)]} />
     ${pending ? html`<div class="offline"><p>If the key is offline or in a token, or you do not trust this node, read the proposal
       with <code>weir vote list${node.flag}</code> and run one of these where the key is:</p>
       ${["yes", "no"].map((word) => html`<pre class="sql">weir vote ${word} ${id} --digest ${digest}${node.flag}</pre>`)}</div>` : html`<p class="soft">Voting has ended.</p>`}<//>`;

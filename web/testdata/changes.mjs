@@ -4,13 +4,16 @@ import { edits } from "../lib/diff.js";
 import { offers } from "../lib/editor.js";
 import { vertices } from "../lib/flow.js";
 import { difference } from "../lib/preview.js";
-import { transaction, writes } from "../lib/statements.js";
+import { irreversible, transaction, writes } from "../lib/statements.js";
 
 // A semicolon ends a statement only outside strings, names and comments.
-for (const statement of ["CALL f($x$ a; $$; $x$)", String.raw`CALL f(E'\';', ''';')`, 'DROP TABLE "a;b"', "CALL /* ; /* ; */ ; */ f()"]) {
+for (const statement of ["CALL f($x$ a; $$; $x$)", String.raw`CALL f(E'\';', ''';')`, 'DROP TABLE "a;b"', "CALL /* ; /* ; */ ; */ f()",
+  "CREATE FUNCTION f() RETURNS int BEGIN ATOMIC SELECT CASE WHEN true THEN 1 END; SELECT 2; END"]) {
   assert.deepEqual(transaction(`BEGIN; ${statement}; CALL g(); -- ;\nCOMMIT;`), [statement, "CALL g()"]);
 }
 assert.deepEqual(["/**/ drop table t", "TABLE t", "DROP TABLE t; TABLE u", "-- drop"].map(writes), [true, false, false, false]);
+assert.deepEqual(["/**/ DELETE FROM t", "ALTER TABLE t DROP c", "CALL f()", "CALL propose('DROP TABLE t')", "INSERT INTO t VALUES ('delete')"]
+  .map(irreversible), [true, true, true, false, false]);
 assert.throws(() => transaction("CALL f(); ALTER ROLE a PASSWORD 'b'"), /not signed/);
 assert.throws(() => transaction("CREATE TABLE t (n int) WITH ('connector' = 'kafka')"), /not signed/);
 

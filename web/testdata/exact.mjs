@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { abridged, add, compare, grouped, subtract } from "../lib/decimal.js";
 import { curvesOf, defaultMeasure, rolesOf, seconds } from "../lib/series.js";
-import { cell } from "../lib/text.js";
-import { curve, mergesOf, ranking, summarise } from "../lib/totals.js";
+import { delimited } from "../lib/download.js";
+import { cell, codes, plain } from "../lib/text.js";
+import { curve, ranking, summarise } from "../lib/totals.js";
 
 for (const text of ["316.08", "9.4778761061946903", "1.23456e+20", "9223372036854775807"]) assert.equal(cell(text, "numeric"), text);
 for (const [a, b, sum] of [
@@ -16,27 +17,33 @@ assert.deepEqual(["NaN", "9007199254740993", "-Infinity", "9007199254740992", "I
 assert.deepEqual(["-1234567.12345", "316.08", "1e+1000", "NaN"].map(grouped), ["-1,234,567.12345", "316.08", "1e+1000", "NaN"]);
 assert.deepEqual(["1970-01-02", "1970-01-01 06:00:00.5+05:30", "infinity", null].map(seconds), [86400, 1800.5, NaN, NaN]);
 
-for (const [item, merge] of Object.entries({
-  "sum(a * b) AS x": "sum", "count(*) FILTER (WHERE a > 1 - b) x": "sum", "round(sum(a), 2)": "sum", "sum(cents) / 100.0": "sum",
-  "sum(a)::numeric(12, 2)": "sum", "max(a)": "max", "coalesce(min(a), 0)": "min", "amount": "sum",
-  "avg(a)": null, "count(DISTINCT a)": null, "sum(a) / count(*)": null, "sum(a) + 1": null, "sum(a) OVER (ORDER BY t)": null,
-  "max(a) - min(a)": null, "a / b": null, "row_number() OVER w": null,
-})) assert.equal(mergesOf(`CREATE VIEW "select" AS SELECT 'a,b', ${item} FROM s`, [{ name: "k" }, { name: "x" }])[1], merge, item);
-assert.deepEqual(mergesOf("SELECT x FROM (SELECT avg(a) AS x FROM s GROUP BY k) t", [{ name: "x" }]), [null]);
-assert.deepEqual(mergesOf("SELECT sum(a) FROM s GROUP BY ROLLUP (k)", [{ name: "x" }]), [null]);
-
 // Hopping windows count each event twice, so only one of them makes the total.
-const columns = [["window_start", "date"], ["window_end", "date"], ["k", "text"], ["n", "bigint"]].map(([name, type]) => ({ name, type }));
+const columns = [["from", "date", "key"], ["to", "date", "window"], ["k", "text", "key"], ["n", "bigint", "sum"]]
+  .map(([name, type, role]) => ({ name, type, role }));
 const rows = [["2026-01-01", "2026-01-03", "a", "5"], ["2026-01-02", "2026-01-04", "a", "2"], ["2026-01-02", "2026-01-04", "b", "10"]];
-const hopping = summarise({ sql: "SELECT * FROM other", key: [0, 1, 2] }, { columns, rows }), [n] = hopping.measures;
+const hopping = summarise({ columns, rows }), [n] = hopping.measures;
 assert.equal(n.total, "12");
 assert.deepEqual(curve(hopping, n).map((p) => p.value), ["5", "12"]);
 assert.deepEqual(ranking(hopping, n).items, [{ label: "b", value: "10" }, { label: "a", value: "2" }]);
 
 // Every aggregate of a view with one row is a total, even an integer in the first column.
-const sums = [{ name: "kwh", type: "bigint" }, { name: "readings", type: "bigint" }];
-const single = summarise({ sql: "SELECT sum(kwh) AS kwh, count(*) AS readings FROM s", key: [] }, { columns: sums, rows: [["7", "2"]] });
+const sums = ["kwh", "readings"].map((name) => ({ name, type: "bigint", role: "sum" }));
+const single = summarise({ columns: sums, rows: [["7", "2"]] });
 assert.deepEqual(single.measures.map((m) => m.total), ["7", "2"]);
+
+// Without a role that says so, no name makes a column additive. A key is no measure, and an aggregate is no time axis.
+const hourly = [["hour", "numeric", "key"], ["last", "date", "max"], ["total", "bigint", "value"], ["sum", "bigint", ""]]
+  .map(([name, type, role]) => ({ name, type, role }));
+assert.deepEqual(rolesOf(hourly), { time: -1, categories: [0], measures: [2, 3] });
+assert.deepEqual(summarise({ columns: hourly, rows: [["1", null, "2", "3"], ["4", null, "5", "6"]] }).measures.map((m) => m.total), [null, null]);
+
+// Joiners stay within words and emoji, and are shown elsewhere. Right-to-left words are isolated.
+for (const text of ["می\u200cخواهم", "👩\u200d👧", "❤\ufe0f"]) assert.equal(codes(text), text);
+assert.equal(codes("a\u200db\u202e ש\u061c"), "aU+200DbU+202E שU+061C");
+assert.deepEqual(plain("{שלום לך,-45}").map((part) => part.type ?? part), ["{", "bdi", ",-45}"]);
+
+assert.equal(delimited({ columns: [{ name: "=a", type: "text" }, { name: "n", type: "bigint" }], rows: [[' +1,"', "-1"], ["", null]] }, ","),
+  `"'=a","n"\r\n"' +1,""",-1\r\n"",\r\n`);
 
 // Rows with equal times are all drawn.
 const twice = curvesOf(["1", "2"].map((value) => ({ time: "2026-01-01", label: "", value })));
