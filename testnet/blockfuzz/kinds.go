@@ -244,7 +244,8 @@ var statements = []kind{
 	{"staged upsert", "COPY w FROM 'load:2$I' WITH (step $N, staged, statement 'INSERT INTO $R " +
 		"SELECT g, g, g, ''y'' FROM generate_series(1, $N) g ON CONFLICT (id) DO UPDATE SET a = 1')"},
 	{"staged statements", "COPY w FROM 'load:2' WITH (step 1, staged); " +
-		"[;|DELETE FROM $R WHERE id < $N AND a % $K = #]; UPDATE $O SET b = -b WHERE id < $N"},
+		"[;|DELETE FROM $R WHERE id < $N AND a % $K = #]; UPDATE $O SET b = -b WHERE id < $N; " +
+		"INSERT INTO $R SELECT g, g, g, 'y' FROM generate_series(1, $N) g ON CONFLICT DO NOTHING"},
 	{"staged merge", "COPY w FROM 'load:3' WITH (step $N, merge 2)"},
 	{"staged commit", "COPY w FROM 'load:2' WITH (staged)"},
 	{"overlaps", "CREATE TABLE n$I (r int4range, EXCLUDE USING gist (r WITH &&)); INSERT INTO n$I " +

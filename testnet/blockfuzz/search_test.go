@@ -141,11 +141,14 @@ func TestEveryKindRuns(t *testing.T) {
 	for _, k := range allKinds {
 		var why string
 		for _, rel := range []int{0, 1, 4} {
-			blocks, err := Run(Program{
+			before := Program{
 				{"typed rows", 4, 0, 5, 2, 2, 1, NewBlock},
 				{"all columns", 2, 0, 5, 2, 2, 1, NewBlock},
-				{k.name, rel, 1, 5, 2, 2, 1, NewBlock},
-			}, 10)
+			}
+			if k.name == "staged merge" || k.name == "staged commit" { // they continue a job
+				before = append(before, Program{{"staged statements", rel, 1, 5, 2, 2, 1, NewBlock}}...)
+			}
+			blocks, err := Run(append(before, Program{{k.name, rel, 1, 5, 2, 2, 1, NewBlock}}...), 10)
 			if err != nil {
 				t.Fatal(err)
 			}
