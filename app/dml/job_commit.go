@@ -96,7 +96,7 @@ func (l *Load) mergeStep(s *writeset.State, t *stagedTable) (*step, *tx.Reject) 
 		return nil, rej
 	}
 	patch := l.patchOf(s, units.RowsOf(r.p.table))
-	r.rows = replicated.NewOverlay(&replicated.Patched{Base: r.rows, Patch: patch})
+	r.rows = replicated.NewOverlay(&replicated.Patched{Base: r.targetRows(), Patch: patch})
 	return r, nil
 }
 

@@ -17,9 +17,10 @@ func (r *step) checkJoined(written []stored) *tx.Reject {
 	if r.p.stages != nil {
 		return conflict("the table and one that the statements join it with were written concurrently")
 	}
+	current := r.targetRows()
 	var rows []stored
 	for _, w := range written {
-		if entry := r.rows.Get(w.key); entry != nil {
+		if entry := current.Get(w.key); entry != nil {
 			rows = append(rows, stored{w.key, entry})
 		}
 	}

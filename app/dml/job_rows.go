@@ -33,7 +33,7 @@ func (r *step) scanNext(limit int) *tx.Reject {
 	if r.job.scanned {
 		return nil
 	}
-	rows, more := readAfter(r.rows, r.job.cursor, limit)
+	rows, more := readAfter(r.targetRows(), r.job.cursor, limit)
 	if r.job.scanned = !more; len(rows) == 0 {
 		return nil
 	}
@@ -68,7 +68,7 @@ func (r *step) catchUp(limit int) (done bool, rej *tx.Reject) {
 		return false, rej
 	}
 	keys, more := readAfter(pending, nil, limit)
-	size := 0
+	current, size := r.targetRows(), 0
 	var rows []stored
 	for _, k := range keys {
 		if size >= stepBytes {
@@ -76,7 +76,7 @@ func (r *step) catchUp(limit int) (done bool, rej *tx.Reject) {
 			break
 		}
 		pending.Set(k.key, nil)
-		if entry := r.rows.Get(k.key); entry != nil {
+		if entry := current.Get(k.key); entry != nil {
 			rows, size = append(rows, stored{k.key, entry}), size+len(entry)
 		}
 	}

@@ -22,7 +22,7 @@ type step struct {
 	l      *Load
 	job    *Job
 	p      *program
-	rows   *replicated.Overlay // of the target
+	rows   *replicated.Overlay // see targetRows
 	staged *replicated.Overlay
 	w      *table.Writer // of staged
 	old    *table.Writer // decodes the rows of the target
@@ -53,6 +53,15 @@ func Advance(s *writeset.State, st *sql.Attach) (Progress, *tx.Reject) {
 	r.Total, r.Table = int64(r.l.Rows), r.l.Def.ID
 	r.l.save(s)
 	return r.Progress, nil
+}
+
+// targetRows returns the rows that the step reads. Opening them costs work, so it happens on first
+// use, as in every protocol version.
+func (r *step) targetRows() *replicated.Overlay {
+	if r.rows == nil {
+		r.rows = r.s.Overlay(units.RowsOf(r.p.table))
+	}
+	return r.rows
 }
 
 func openStep(s *writeset.State, st *sql.Attach) (*step, *tx.Reject) {
@@ -156,7 +165,7 @@ func newStep(s *writeset.State, l *Load, p *program) (*step, *tx.Reject) {
 	if p.table != nil {
 		r.w.Conceal = func(rej *tx.Reject) *tx.Reject { return s.Conceal(p.table, rej) }
 		r.old = table.NewWriter(s.Relation(p.table.ID), nil, s.Now)
-		r.old.Wide, r.rows = s.Budget, s.Overlay(units.RowsOf(p.table))
+		r.old.Wide = s.Budget
 	}
 	return r, nil
 }
