@@ -164,7 +164,7 @@ func (c *compiler) form(e Expr) node {
 			return &tryNode{c.compile(e.Args[0]), c.compile(e.Args[1]), e.T}
 		}
 		if e.Fn == volatile.Compute {
-			return &computeNode{newComputation(e), c.compile(e.Args[1])}
+			return newComputeNode(e, c.compile(e.Args[1]))
 		}
 		f, _ := library.Find(e.Fn)
 		n := &callNode{

@@ -1,8 +1,6 @@
 package expr
 
 import (
-	"sync"
-
 	"weir/stream/fn"
 	"weir/stream/fn/volatile"
 	"weir/stream/routine"
@@ -138,9 +136,9 @@ type computation struct {
 	program   *routine.Program
 	fragments []Expr
 	t         value.Type
-	calls     []int64           // the RoutineSurcharge of each fragment
-	queries   bool              // a fragment has a query
-	integers  func() []Integers // of each fragment, or nil; compiled when a query first needs them
+	calls     []int64    // the RoutineSurcharge of each fragment
+	queries   bool       // a fragment has a query
+	integers  []Integers // of each fragment; nil unless the call is compiled for many rows
 }
 
 // newComputation returns nil if the call is malformed.
@@ -154,7 +152,7 @@ func newComputation(e *Call) *computation {
 		return nil
 	}
 	c := &computation{program: p, fragments: fragments.Args, t: e.T}
-	c.calls, c.integers = make([]int64, len(c.fragments)), sync.OnceValue(c.compileIntegers)
+	c.calls = make([]int64, len(c.fragments))
 	for i, f := range c.fragments {
 		c.calls[i], c.queries = RoutineSurcharge(f), c.queries || Calls(f, volatile.Query)
 	}
@@ -182,7 +180,11 @@ func (c *computation) run(args value.Datum, env fn.Env) (value.Datum, *value.Err
 	h := &computeHost{computation: c, env: env, frame: f}
 	var host routine.Host = h
 	if limit == MaxLocalComputeWork { // elsewhere, the price of each call is part of the protocol
-		host = quickComputeHost{h, c.integers()}
+		quick := quickComputeHost{h, c.integers}
+		if quick.compiled == nil {
+			quick.compiled = c.compileIntegers()
+		}
+		host = quick
 	}
 	switch err := routine.Run(c.program, f, host); {
 	case h.full:
@@ -213,6 +215,12 @@ func evalCompute(e *Call, row []value.Datum, env fn.Env) (value.Datum, *value.Er
 type computeNode struct {
 	*computation
 	args node
+}
+
+func newComputeNode(e *Call, args node) *computeNode {
+	c := newComputation(e)
+	c.integers = c.compileIntegers()
+	return &computeNode{c, args}
 }
 
 func (c *computeNode) eval(r *run, sel []int32, n int) fn.Operand {
