@@ -29,6 +29,9 @@ func main() {
 }
 
 func write(into string) error {
+	if _, err := runGo("mod", "download", module); err != nil { // until then it has no directory
+		return err
+	}
 	source, err := runGo("list", "-m", "-f", "{{.Dir}}", module)
 	if err != nil {
 		return err
