@@ -136,6 +136,9 @@ type bound struct {
 	integers   expr.Integers
 	operations int
 	kind       value.Kind
+	// appends is set if the fragment only appends an element to the variable array.
+	appends bool
+	array   int
 
 	catalog *catalog.Catalog
 	uses    []int
@@ -339,7 +342,8 @@ func (b *bound) describe(f *bytecode.Frame, caller *expr.Caller) {
 			}
 			return e
 		})
-		b.calls = expr.RoutineSurcharge(b.value)
+		b.calls, b.array = expr.RoutineSurcharge(b.value), expr.AppendsTo(b.value)
+		b.appends = b.array >= 0 && b.Statement == nil
 	}
 	for _, p := range dml.Plans(b.Statement) {
 		b.reads = append(b.reads, plan.Inputs(p)...)

@@ -277,3 +277,58 @@ func TestFocusChangesNoAnswerOfTheCatalogs(t *testing.T) {
 		}
 	}
 }
+
+// Each body leaves an array in a, which must equal the query beside it.
+func TestAppendingToArrayVariables(t *testing.T) {
+	c := nodetest.Connect(t, nodetest.Start(t).DSN("weir"))
+	mustAnswer(t, c, "CREATE TABLE result (a text)")
+	const upTo = "SELECT array_agg(%s ORDER BY i) FROM generate_series(1, %d) i %s"
+	for _, loop := range [][2]string{
+		{"FOR i IN 1..100000 LOOP a := a || i; END LOOP", fmt.Sprintf(upTo, "i", 100000, "")},
+		{
+			"FOR i IN 1..999 LOOP a := array_append(a, nullif(i, 300)); b := b || -i; END LOOP; a := a || b",
+			"SELECT (" + fmt.Sprintf(upTo, "nullif(i, 300)", 999, "") + ") || (" +
+				fmt.Sprintf(upTo, "-i", 999, "") + ")",
+		},
+		{
+			"FOR i IN 1..999 LOOP a := a || i; IF i = 600 THEN b := a; END IF; END LOOP; a := b",
+			fmt.Sprintf(upTo, "i", 600, ""),
+		},
+		{
+			"FOR i IN 1..999 LOOP a := a || i; IF i % 300 = 0 THEN a := '{}'; END IF; END LOOP",
+			fmt.Sprintf(upTo, "i", 999, "WHERE i > 900"),
+		},
+		{
+			"FOR i IN 1..999 LOOP a := a || coalesce(a[i - 1] + 1, 1); END LOOP",
+			fmt.Sprintf(upTo, "i", 999, ""),
+		},
+		{
+			"FOR i IN 1..999 LOOP BEGIN a := a || i + 0 / (i % 300); " +
+				"EXCEPTION WHEN division_by_zero THEN a := a || cardinality(a) + 1; END; END LOOP",
+			fmt.Sprintf(upTo, "i", 999, ""),
+		},
+		{
+			"a := '[0:0]={0}'; FOR i IN 1..999 LOOP a := a || i; END LOOP",
+			"SELECT '[0:0]={0}'::int[] || (" + fmt.Sprintf(upTo, "i", 999, "") + ")",
+		},
+	} {
+		want := mustAnswer(t, c, "SELECT md5(("+loop[1]+")::text)")
+		body := "DECLARE a int[]; b int[]; BEGIN " + loop[0]
+		mustAnswer(t, c, "CREATE OR REPLACE FUNCTION f(n int) RETURNS int[] IMMUTABLE "+
+			"LANGUAGE plpgsql AS $$ "+body+"; RETURN a; END $$")
+		mustAnswer(t, c, "DO $$ "+body+"; DELETE FROM result; "+
+			"INSERT INTO result VALUES (md5(a::text)); END $$")
+		for _, read := range []string{"TABLE result", "SELECT md5(f(length(a))::text) FROM result"} {
+			if got := mustAnswer(t, c, read); got != want {
+				t.Errorf("%s: %s is wrong", loop[0], read)
+			}
+		}
+	}
+	for n, want := range map[int]string{1 << 18: "", 1<<18 + 1: "error 54000"} {
+		got := outcomeOf(t, c, fmt.Sprintf(
+			"DO $$ DECLARE a int[]; BEGIN FOR i IN 1..%d LOOP a := a || i; END LOOP; END $$", n))
+		if !strings.HasPrefix(got, want) || want == "" && strings.HasPrefix(got, "error") {
+			t.Errorf("%d elements: %s", n, got)
+		}
+	}
+}

@@ -1,6 +1,9 @@
 package expr
 
 import (
+	"slices"
+	"strings"
+
 	"weir/stream/fn"
 	"weir/stream/fn/volatile"
 	"weir/stream/routine"
@@ -136,9 +139,9 @@ type computation struct {
 	program   *routine.Program
 	fragments []Expr
 	t         value.Type
-	calls     []int64    // the RoutineSurcharge of each fragment
-	queries   bool       // a fragment has a query
-	integers  []Integers // of each fragment; nil unless the call is compiled for many rows
+	calls     []int64         // the RoutineSurcharge of each fragment
+	queries   bool            // a fragment has a query
+	prepared  []quickFragment // nil unless the call is compiled for many rows
 }
 
 // newComputation returns nil if the call is malformed.
@@ -180,9 +183,9 @@ func (c *computation) run(args value.Datum, env fn.Env) (value.Datum, *value.Err
 	h := &computeHost{computation: c, env: env, frame: f}
 	var host routine.Host = h
 	if limit == MaxLocalComputeWork { // elsewhere, the price of each call is part of the protocol
-		quick := quickComputeHost{h, c.integers}
+		quick := quickComputeHost{h, c.prepared}
 		if quick.compiled == nil {
-			quick.compiled = c.compileIntegers()
+			quick.compiled = c.prepare()
 		}
 		host = quick
 	}
@@ -219,7 +222,7 @@ type computeNode struct {
 
 func newComputeNode(e *Call, args node) *computeNode {
 	c := newComputation(e)
-	c.integers = c.compileIntegers()
+	c.prepared = c.prepare()
 	return &computeNode{c, args}
 }
 
@@ -256,30 +259,71 @@ type computeHost struct {
 // quickComputeHost is a computeHost that evaluates integers without calls.
 type quickComputeHost struct {
 	*computeHost
-	compiled []Integers
+	compiled []quickFragment
 }
 
-func (c *computation) compileIntegers() []Integers {
-	out := make([]Integers, len(c.fragments))
+type quickFragment struct {
+	integers Integers
+	appends  int   // see AppendsTo
+	reads    []int // variables, ascending
+}
+
+func (c *computation) prepare() []quickFragment {
+	out := make([]quickFragment, len(c.fragments))
 	for i, f := range c.fragments {
-		out[i], _ = CompileIntegers(Rewrite(f, func(e Expr) Expr {
+		f = Rewrite(f, func(e Expr) Expr {
 			if call, ok := e.(*Call); ok && call.Fn == volatile.Local {
 				return Column{Index: int(call.Args[0].(Const).D.I), T: call.T}
 			}
 			return e
-		}))
+		})
+		integers, _ := CompileIntegers(f)
+		out[i] = quickFragment{integers, AppendsTo(f), Columns(f)}
 	}
 	return out
+}
+
+// AppendsTo returns the column to which e appends an element that does not depend on it, or -1.
+func AppendsTo(e Expr) int {
+	call, ok := e.(*Call)
+	if !ok || len(call.Args) != 2 || call.T.Kind != value.Array {
+		return -1
+	}
+	name, _, _ := strings.Cut(string(call.Fn), "(")
+	array, ok := call.Args[0].(Column)
+	if element := call.Args[1]; !ok || name != "array_append" && name != "concat_op" ||
+		element.Type().Kind == value.Array || slices.Contains(Columns(element), array.Index) {
+		return -1
+	}
+	return array.Index
+}
+
+// Appends implements routine.QuickHost.
+func (h quickComputeHost) Appends(_ *routine.Frame, i, variable int) bool {
+	return h.compiled[i].appends == variable
+}
+
+// Reads implements routine.QuickHost.
+func (h quickComputeHost) Reads(_ *routine.Frame, i, variable int) bool {
+	return slices.Contains(h.compiled[i].reads, variable)
+}
+
+// CheckArray implements routine.QuickHost.
+func (h quickComputeHost) CheckArray(length, bytes int) *value.Error {
+	if h.full = bytes > MaxLocalComputeBytes; h.full { // Charge does not see what is set aside
+		return fn.ErrWork
+	}
+	return h.env.Limits.CheckArray(length, bytes)
 }
 
 // EvalQuickly implements routine.QuickHost.
 func (h quickComputeHost) EvalQuickly(f *routine.Frame, i int) (
 	d value.Datum, _ *routine.Type, operations int, ok bool,
 ) {
-	if h.compiled[i] != nil {
+	if h.compiled[i].integers != nil {
 		h.quick.Type = h.fragments[i].Type()
 		d.Kind = h.quick.Kind
-		d.I, ok = h.compiled[i](f.Values)
+		d.I, ok = h.compiled[i].integers(f.Values)
 	}
 	return d, &h.quick, int(h.calls[i] / rowCalls), ok
 }

@@ -101,6 +101,18 @@ func (l *Limits) TooLong() *value.Error {
 	return value.Errorf(value.StateTooLarge, "a value may not be longer than %d bytes", l.ValueBytes)
 }
 
+// CheckArray returns an error if an array may not have that size.
+func (l *Limits) CheckArray(length, bytes int) *value.Error {
+	if length > l.MaxArray() {
+		return value.ArrayTooLong(l.MaxArray())
+	}
+	if bytes > l.MaxValue() {
+		return l.TooLong()
+	}
+	l.Hold(2 * int64(bytes))
+	return nil
+}
+
 // DatumBytes is the memory that an element takes while its array or document is being built.
 const DatumBytes = 96
 

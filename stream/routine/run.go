@@ -73,6 +73,12 @@ type QuickHost interface {
 	// EvalQuickly is Eval, and also returns the number of operations. ok is false if Eval must
 	// decide.
 	EvalQuickly(f *Frame, fragment int) (d value.Datum, t *Type, operations int, ok bool)
+	// Appends reports whether a fragment is known to use a variable only to append an element to it.
+	Appends(f *Frame, fragment, variable int) bool
+	// Reads reports whether a fragment may use a variable.
+	Reads(f *Frame, fragment, variable int) bool
+	// CheckArray returns an error if an array may not have that size.
+	CheckArray(length, bytes int) *value.Error
 }
 
 // A jump, the next integer of a FOR loop, and an assignment or a condition that is evaluated
@@ -94,6 +100,7 @@ type machine struct {
 	tries   []try          // the blocks with handlers that have been entered, innermost last
 	caught  []*value.Error // the errors whose handlers are running, innermost last
 	opened  []int          // the declared cursors that were opened inside the outermost try
+	growing []growing
 }
 
 type try struct {
@@ -114,7 +121,9 @@ func Run(p *Program, f *Frame, h Host) *value.Error {
 			continue
 		}
 		err := h.Charge(1+m.ticks/ticksPerStep, 0)
-		if m.ticks %= ticksPerStep; err == nil {
+		if m.ticks %= ticksPerStep; err == nil && quick != nil {
+			err = m.stepWithAppends(quick, in)
+		} else if err == nil {
 			err = m.step(in)
 		}
 		if err == nil {
@@ -127,10 +136,11 @@ func Run(p *Program, f *Frame, h Host) *value.Error {
 			return err
 		}
 	}
-	if m.ticks >= ticksPerStep {
-		return h.Charge(m.ticks/ticksPerStep, 0)
+	err := m.join(func(int) bool { return true })
+	if err == nil && m.ticks >= ticksPerStep {
+		err = h.Charge(m.ticks/ticksPerStep, 0)
 	}
-	return nil
+	return err
 }
 
 // stepQuickly is step for the instructions of which arithmetic loops consist. If it returns false,

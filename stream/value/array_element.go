@@ -69,6 +69,28 @@ func ArrayWith(d Datum, i int64, e Datum) (_ Datum, ok bool) {
 	return Datum{Kind: Array, S: strings.Join(parts, "")}, true
 }
 
+// JoinArrays concatenates arrays that have one dimension, which begins at 1, or none.
+func JoinArrays(parts []Datum) Datum {
+	kind, count, hasNulls := ArrayElem(parts[0]), 0, false
+	stored, bitmap := []string{""}, []byte(nil) // the first is for the head
+	for _, part := range parts {
+		r, n, nulls, ok := openArray(Of(kind), part.S)
+		invariant.Check(ok, "malformed array")
+		bitmap = append(bitmap, make([]byte, (count+n+7)/8-len(bitmap))...)
+		for i := 0; nulls != "" && i < n; i++ {
+			bitmap[(count+i)/8] |= nulls[i/8] >> (i & 7) & 1 << ((count + i) & 7)
+		}
+		stored, count, hasNulls = append(stored, r.s), count+n, hasNulls || nulls != ""
+	}
+	head := binary.AppendUvarint([]byte{byte(kind)}, uint64(count)<<1)
+	if hasNulls {
+		head[1] |= 1
+		head = append(head, bitmap...)
+	}
+	stored[0] = string(head)
+	return Datum{Kind: Array, S: strings.Join(stored, "")}
+}
+
 // skip passes over n elements of a valid array.
 func (r *elemReader) skip(k Kind, n int) {
 	switch {

@@ -23,6 +23,23 @@ func (h quickHost) EvalQuickly(f *bytecode.Frame, i int) (value.Datum, *bytecode
 	return value.Datum{Kind: b.kind, I: n}, &b.Type, b.operations + len(b.uses)/2, ok
 }
 
+// Appends implements QuickHost.
+func (h quickHost) Appends(f *bytecode.Frame, i, variable int) bool {
+	b := h.bound[i]
+	return b != nil && b.appends && b.array == variable && b.fits(h.host, f)
+}
+
+// Reads implements QuickHost.
+func (h quickHost) Reads(f *bytecode.Frame, i, variable int) bool {
+	b := h.bound[i]
+	return b == nil || b.Fragment == nil || !b.fits(h.host, f) || slices.Contains(b.uses, variable)
+}
+
+// CheckArray implements QuickHost.
+func (h quickHost) CheckArray(length, bytes int) *value.Error {
+	return h.s.Env().Limits.CheckArray(length, bytes)
+}
+
 // compileIntegers prepares an expression for EvalQuickly, unless privileges or the caller affect
 // it.
 func (b *bound) compileIntegers() {
