@@ -40,6 +40,8 @@ var routines = []kind{
 		"s := s || repeat('x', $W); END LOOP; END")},
 	{"growing array", do("DECLARE l text ARRAY; BEGIN " + repeatedly +
 		"l := array_append(l, repeat('x', $W)); END LOOP; END")},
+	{"array in parts", do("DECLARE l int ARRAY; n int; BEGIN " + repeatedly +
+		"l := l || nullif(i, 2); IF i % (16 + $W) = 0 THEN n := cardinality(l); END IF; END LOOP; END")},
 	{"large variables", do("DECLARE [ |s# text := repeat('#', 20 * $W);] BEGIN END")},
 	{"many variables", function("() RETURNS int", "DECLARE [ |v# int;] BEGIN "+
 		"IF false THEN DELETE FROM k; END IF; RETURN 1; END") +
