@@ -67,7 +67,7 @@ func (b *backend) Submit(ctx context.Context, raw []byte) (*api.Receipt, error) 
 	out := &api.Receipt{Hash: r.Hash[:]}
 	if rej := r.Rejected; rej != nil {
 		out.Code, out.SQLState, out.Message = rej.Code, rej.SQLState, rej.Message
-		out.Hint, out.Expected = rej.Hint, rej.Expected
+		out.Hint, out.Expected, out.Operation = rej.Hint, rej.Expected, rej.Operation
 		if rej.Context != "" {
 			out.Detail, out.Context = rej.Detail, rej.Context
 		}
@@ -100,6 +100,9 @@ func (b *backend) Submit(ctx context.Context, raw []byte) (*api.Receipt, error) 
 			return nil, err
 		}
 		addRowCounts(out, &op, j)
+	}
+	for i := 0; i < len(r.Ops) && appends == 0 && !out.Resend; i++ {
+		out.Counts = append(out.Counts, max(r.Ops[i].Rows, 0))
 	}
 	switch {
 	case len(r.Ops) == 1:

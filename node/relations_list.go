@@ -39,7 +39,7 @@ func listRelations(
 			one.WaitingFor = waits.For(def)
 		}
 		if !pgcatalog.SeesRows(def, readsAll) {
-			one.Private, one.Rows, one.Watermarks = true, nil, nil
+			one.Private, one.Rows, one.Approximate, one.Watermarks = true, nil, false, nil
 			one.Next, one.Late, one.Rejected, one.Errors = 0, 0, 0, 0
 		} else if one.Late > 0 && !readsAll(def.Inputs) {
 			one.Late = 0 // as in weir_views
@@ -103,8 +103,31 @@ func (c *rowCounter) count(
 	one.Rows = &rows
 	if def.Kind == catalog.Stream {
 		one.Late, one.Rejected = j.late, j.rejected
+		c.subtractRemoved(one, s, def, l.Kept().Offset, left)
 	}
 	return nil
+}
+
+// subtractRemoved subtracts the retracted and erased rows of a stream, which its log still counts.
+// kept is the offset of its oldest row.
+func (c *rowCounter) subtractRemoved(
+	one *api.RelationInfo, s *app.Snapshot, def *catalog.Relation, kept uint64, left *countBudget,
+) {
+	var retracted, erased uint64
+	if def.Corrected() {
+		var all bool
+		if retracted, all = c.countTree(s.Version, s.Catalog.CorrectionsOf(def), left); !all {
+			one.Rows = nil
+			return
+		}
+	}
+	for _, e := range s.Erasures() {
+		if e.Stream == def.ID && e.Last >= kept {
+			erased += e.Last - max(e.First, kept) + 1
+		}
+	}
+	*one.Rows -= min(*one.Rows, retracted+erased)
+	one.Approximate = retracted > 0 && erased+kept > 0 || erased > 0 && one.Rejected > 0
 }
 
 // visibleWatermarks returns the watermarks of a view's visible columns.

@@ -321,7 +321,7 @@ func (b *blockExecutor) checkOps(t *tx.Tx) ([]effect, *tx.Reject) {
 			b.s.PayCalls()
 		}
 		if rej != nil {
-			return nil, rej
+			return nil, rej.At(i, len(t.Header.GetOperations()))
 		}
 		invariant.Check(e != nil, "operation %d of an accepted body has no effect", i)
 		if b.s.Calls.Out() {

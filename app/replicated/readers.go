@@ -2,10 +2,13 @@ package replicated
 
 import (
 	"slices"
+	"strings"
 
 	"weir/app/auth"
 	"weir/app/sysunits"
+	"weir/app/tx"
 	"weir/app/units"
+	"weir/internal/txt"
 	"weir/ledger"
 	"weir/protocol/feature"
 	"weir/stream/catalog"
@@ -88,6 +91,19 @@ func (s *Snapshot) retainedIn(newest *Snapshot, relation uint32) bool {
 // than a whole snapshot, but serves only MayRead and Restricting.
 func (s *Snapshot) PastPrivileges(v *ledger.Version, cat *catalog.Catalog) *Snapshot {
 	return &Snapshot{Version: v, Catalog: cat, rules: s.rules, lastState: s.lastState}
+}
+
+// MissingPrivilege says which input the owner of a suspended view may not read, and who can change
+// that. It returns "" for any other view.
+func (s *Snapshot) MissingPrivilege(view *catalog.Relation) string {
+	if st, _ := s.Status(view.ID); st.Reason != ReasonRevoked {
+		return ""
+	}
+	rej := tx.AsReject(s.readers().CheckOwner(view))
+	if rej == nil {
+		return ""
+	}
+	return strings.TrimSpace(txt.Sprintf("its owner %q gets: %s. %s", view.Owner, rej.Message, rej.Hint))
 }
 
 func (s *Snapshot) readers() *sysunits.Readers {

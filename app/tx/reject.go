@@ -24,6 +24,9 @@ type Reject struct {
 	Expected uint64 // of SEQ codes: the lane's next sequence number, of STAMP: its bits, else 0
 	Row      uint32 // of a part of a load: the row that is to blame, from 1 on; 0: none
 
+	// Operation is the one that failed, from 1, if the transaction has several; else 0.
+	Operation int `json:"-"`
+
 	// Notices are those that routines had raised before.
 	Notices []Notice
 
@@ -112,4 +115,14 @@ func NeedsUpgrade(r protocol.Rules) *Reject {
 		"release accepts no writes: run weir upgrade", r.Version()))
 	rej.Hint = "Each organisation runs it with its admin key. Queries and proofs work meanwhile."
 	return rej
+}
+
+// At returns r as the rejection of operation i, counted from 0, in a transaction of n operations.
+func (r *Reject) At(i, n int) *Reject {
+	if n == 1 {
+		return r
+	}
+	out := *r
+	out.Operation = i + 1
+	return &out
 }

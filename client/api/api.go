@@ -106,6 +106,10 @@ type Receipt struct {
 	// Detail and Context are set for an error in a routine or a trigger.
 	Detail  string `json:"detail,omitempty"`
 	Context string `json:"context,omitempty"`
+	// Operation is the one that was rejected, from 1, if there are several and that is known.
+	Operation int `json:"operation,omitempty"`
+	// Counts has the rows that each statement has changed. It is not repeated for a resend.
+	Counts []int64 `json:"counts,omitempty"`
 	// Resend says that the rows were in already and this is their original receipt.
 	Resend bool `json:"resend,omitempty"`
 	// FirstOffset is the stream offset of the first row, for a body with one Append.

@@ -46,6 +46,8 @@ type RelationInfo struct {
 	Private bool `json:"private,omitempty"`
 	// Rows is nil while the node is still counting.
 	Rows *uint64 `json:"rows,omitempty"`
+	// Approximate is set if a stream may have more Rows, because one was removed in several ways.
+	Approximate bool `json:"approximate,omitempty"`
 	// Next is the offset of the next row of a stream.
 	Next uint64 `json:"next,omitempty"`
 	// Late counts the late rows of a stream, or those that a view has dropped.

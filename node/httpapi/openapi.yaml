@@ -911,6 +911,8 @@ components:
         expected: { type: integer, description: "As in an error." }
         detail: { type: string, description: "Of an error in a routine or a trigger." }
         context: { type: string, description: "As in an error." }
+        operation: { type: integer, description: "Which of several operations was rejected, from 1." }
+        counts: { type: array, items: { type: integer }, description: "The rows that each statement has changed. A resend and a light node omit it." }
         resend: { type: boolean, description: "The rows had already been committed, and this is their original receipt." }
         first_offset: { type: integer, description: "The stream offset of the first row." }
         late: { type: integer, description: "The number of late rows." }
@@ -998,6 +1000,7 @@ components:
         part: { type: string, description: "The kind of companion: `late`, `rejected`, `errors`, `history` or `on_time`." }
         inputs: { type: array, items: { type: integer }, description: "The IDs of the relations that a view depends on." }
         work: { type: integer, description: "The most work of a view in one block of this or the last minute. Only from a full node, for a reader of the view and its inputs." }
+        approximate: { type: boolean, description: "Set if a stream may have more `rows`, because a retracted or erased one can have been subtracted twice." }
         private: { type: boolean, description: "Set if the caller may not know the relation's size. Its counts, offset and watermarks are then absent." }
         rows: { type: integer, description: "Absent while the node is counting." }
         next: { type: integer, description: "The offset of a stream's next row." }

@@ -121,7 +121,7 @@ func unavailable(s *app.Snapshot, r *catalog.Relation) string {
 		return ""
 	}
 	if status := statusOf(s, r.ID); r.Kind == catalog.View && status.State != catalog.Live {
-		return cmp.Or(status.Reason, "backfilling")
+		return strings.TrimSpace(cmp.Or(status.Reason, "backfilling") + " " + s.MissingPrivilege(r))
 	}
 	for _, id := range r.Uses {
 		if r.Kind == catalog.PlainView && unavailable(s, s.Catalog.ByID(id)) != "" {
@@ -197,11 +197,16 @@ func (p *previewer) match(d *api.RelationDifference, before, after *version) err
 			example(&d.Updated, before.rows[i], row)
 		}
 	}
+	fresh := d.Rows
+	d.Rows = nil
 	for i, row := range before.rows {
 		if !matched[i] {
 			example(&d.Deleted, row, nil)
 		}
 	}
+	// Without a key, the deleted rows have the old values, so they get up to half of the examples.
+	fresh = fresh[:min(len(fresh), p.limit-min(len(d.Rows), p.limit/2))]
+	d.Rows = slices.Concat(fresh, d.Rows[:min(len(d.Rows), p.limit-len(fresh))])
 	d.RowsBefore, d.RowsAfter = int64(len(before.rows)), int64(len(after.rows))
 	return nil
 }

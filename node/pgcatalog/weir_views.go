@@ -93,7 +93,8 @@ func viewRows(s Source, streams Watermarked) (out [][]value.Datum) {
 		kept, excluded := value.NewInt8(int64(count)), value.NewInt8(int64(late))
 		until, backlog, warning := backlogColumns(backlogs, def.ID)
 		if behind != nil && warning.IsNull() {
-			warning = nullIfEmpty(cmp.Or(stalledReplacement(s, def.ID), behind.RetentionWarning(def)))
+			warning = nullIfEmpty(cmp.Or(behind.MissingPrivilege(def), stalledReplacement(s, def.ID),
+				behind.RetentionWarning(def)))
 		}
 		if s.ReadsAll != nil && !s.ReadsAll(def.Inputs) { // they count rows that the view may hide
 			kept, excluded, backlog = value.NullDatum, value.NullDatum, value.NullDatum
@@ -119,6 +120,7 @@ func viewRows(s Source, streams Watermarked) (out [][]value.Datum) {
 type backlogged interface {
 	Backlogs() map[uint32]sysunits.BacklogStatus
 	RetentionWarning(view *catalog.Relation) string
+	MissingPrivilege(view *catalog.Relation) string
 }
 
 // backlogColumns returns catch_up_until, backlog and warning.

@@ -139,6 +139,9 @@ func (c *charging) homes(n *testnet.Network, appState []byte) error {
 	}
 	g.Roles = nil
 	for i, name := range partyNames {
+		if err := client.HomeKeys(n.Dir).Save(c.party[i].key); err != nil {
+			return err
+		}
 		g.Roles = append(g.Roles, organisation(name, c.party[i].key, g.Gateways[i]))
 	}
 	return c.makeHomes(n, g)

@@ -190,10 +190,11 @@ func (d *story) sayConnect(role, question, view string) {
 		wall += fmt.Sprintf("?trust=%x", sha256.Sum256(genesis))
 	}
 	d.say("\nThe network is running. See it in a browser:\n  %s\n"+
-		"Watch the wall:\n  %s\nOr try:\n"+
+		"Watch the wall:\n  %s\nThe keys with which you can write and vote there:\n  %s\nOr try:\n"+
 		"  psql -h 127.0.0.1 -p %d -U %s weir\n"+
 		"  weir sql --home %s --node %s -c \"%s\"\n"+
 		"  weir testnet status --dir %s\n"+
 		"  weir testnet down --dir %s --remove\n",
-		n.HTTP(), wall, n.Ports.PG, role, d.dir, n.HTTP(), question, d.dir, d.dir)
+		n.HTTP(), wall, filepath.Join(d.dir, "keys"), n.Ports.PG,
+		role, d.dir, n.HTTP(), question, d.dir, d.dir)
 }

@@ -1,6 +1,7 @@
 // The query editor: a text area with name completion, and a marker for the position of an error.
 import { html, Component } from "./html.js";
 import { keywords, quoted } from "./sql.js";
+import { unquoted } from "./statements.js";
 import { codes, plain, nameOf } from "./text.js";
 
 const OFFERED = 8;
@@ -11,7 +12,6 @@ const qualifier = new RegExp(String.raw`(${identifier})\.$`, "u");
 const aliased = new RegExp(String.raw`(?:(${identifier})\.)?(${identifier})(?=\s+(?:AS\s+)?(${identifier}))`, "giu");
 const LOOKED_AT = 200; // characters before the caret that can belong to a name
 
-const unquoted = (name) => (name[0] === '"' ? name.slice(1, -1).replaceAll('""', '"') : name.toLowerCase());
 const columnsOf = (r) => r.columns.map((c) => ({ text: quoted(c.name), of: nameOf(r) }));
 
 /** Returns what can follow `name.`: the relations of a schema, or the columns of a relation or of its alias. */

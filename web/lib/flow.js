@@ -1,5 +1,6 @@
 // The model behind the Graph page: relations and links as vertices, each with its condition. It renders nothing.
-import { count, nameOf, some, span } from "./text.js";
+import { whySuspended } from "./codes.js";
+import { count, nameOf, some, span, upper } from "./text.js";
 
 /**
  * @typedef {object} Vertex
@@ -21,17 +22,11 @@ import { count, nameOf, some, span } from "./text.js";
 
 const BUSY = 0.8; // fraction of its allowance of work from which a view counts as slow
 
-const reasons = {
-  GOVERNED: "Its owner suspended it.", VOTED: "A vote of the network suspended it.", REVOKED: "Its owner may no longer read an input.",
-  BUDGET: "It exceeded its budget of work.", ENTRY: "A row was too long for it.", STATE: "It has too much state.",
-  INPUT: "A view that it reads is suspended.", REPLACED: "Its new query is backfilling.", INTERNAL: "It met a bug in Weir.",
-};
-
 const condition = (tone, state, detail = "") => ({ tone, state, detail });
 
 /** @param status the view's row of weir_views, if the node has one */
 function viewCondition({ state, reason, errors, work = 0 }, { debt, step_debt: maxDebt, step_rows: allowance, next, warning } = {}) {
-  if (state === "suspended") return condition("stop", "suspended", `${reasons[reason] ?? reason ?? ""} ${warning ?? ""}`);
+  if (state === "suspended") return condition("stop", "suspended", `${whySuspended(reason)} ${warning ? upper(warning) : ""}`);
   if (state === "backfilling") return condition("wait", "backfilling", "It cannot be read until it has caught up.");
   if (debt > 0) return condition("wait", "slow", `It has a debt of ${count(debt)} units of work, and is suspended above ${count(maxDebt)}.`);
   if (work >= BUSY * allowance) return condition("wait", "slow", `It did ${count(work)} units of work in a recent block, and is allowed ${count(allowance)}.`);

@@ -18,10 +18,10 @@ export function Intake({ relation, tables }) {
   if (relation.private) return html`<p class="soft">Only roles that can read all its rows see these figures.</p>`;
   const mark = relation.watermarks?.[0], late = tables.part(relation, "late"), bad = tables.part(relation, "rejected");
   return html`<div class="figures">
-    ${mark?.upto ? html`<${Figure} title="Complete up to" value=${stamp(mark.upto, tables.time)}>
+    ${mark?.upto ? html`<${Figure} title="Complete up to" value=${upTo(mark, relation, tables)}>
         By ${plain(mark.column)}. ${behind(mark, tables)}
         ${mark.waits > 0 && ` The stream waits ${span(mark.waits * 1000)} for slow producers.`}<//>`
-      : html`<${Figure} title="Rows" value=${count(relation.rows ?? 0)}>
+      : html`<${Figure} title=${relation.approximate ? "Rows, at least" : "Rows"} value=${count(relation.rows ?? 0)}>
         ${mark ? "No rows have arrived yet." : "Without a watermark, no row is late."}<//>`}
     <${Figure} title="Late rows" value=${count(relation.late ?? 0)}>
       ${relation.late ? html`Windows that had already closed omit them. ${late && html`<a href=${link(late)}>See them</a>`}`
@@ -31,3 +31,7 @@ export function Intake({ relation, tables }) {
         : "No rows were rejected."}<//>
   </div>`;
 }
+
+/** Formats a watermark of a relation. Only a timestamptz is in a zone. */
+export const upTo = ({ upto, column }, { columns }, tables) =>
+  stamp(upto, tables.time) + (columns.some((c) => c.name === column && c.type.endsWith(" with time zone")) ? " UTC" : "");

@@ -2,6 +2,7 @@
 // opens only six connections to a node, so one tab reads the event stream of blocks and broadcasts them
 // to the others.
 import * as node from "./node.js";
+import { records } from "./polled.js";
 import { byName } from "./text.js";
 import { Tables } from "./tables.js";
 
@@ -13,6 +14,8 @@ const KEPT = 2_400; // blocks kept in memory: two minutes of a busy network
 const DRAWS = 250; // minimum milliseconds between renders
 const CALM = 1_000; // milliseconds between polls while blocks arrive
 const WORRY = 2_000; // milliseconds between polls without blocks, to find the silent validators
+const SURVEY = 5_000; // milliseconds between polls of the proposals and databases, unless there are blocks
+const DATABASES = 5; // the first protocol version that has private ones
 const BLOCKS = `weir blocks${node.base}`; // names the channel and the lock of the tabs that show this database
 
 const wait = (ms) => new Promise((done) => setTimeout(done, ms));
@@ -26,6 +29,8 @@ class World {
   validators = [];
   problem = "";
   tables = new Tables();
+  proposals = 0; // that are open
+  databases = []; // an entry for each organisation of each private database
 
   /** Appends a block, unless it is already known. Its signers arrive with the next block. */
   add(b) {
@@ -161,9 +166,22 @@ async function look(world) {
   world.heard = Date.now();
 }
 
+const forbidden = new Set();
+
+/** Fetches what every page shows about proposals and databases. What this node cannot tell stays as it is. */
+async function survey(world) {
+  const ask = (sql, json) => !forbidden.has(sql) && records(sql, AbortSignal.timeout(SURVEY), json).catch((error) => {
+    if (error.sqlstate?.startsWith("42")) forbidden.add(sql); // each refusal would enter the node's audit log
+  });
+  const [open, databases] = await Promise.all([ask("SELECT count(*) FROM weir_proposals WHERE state = 'open'"),
+    !world.light && world.status.protocol_version >= DATABASES && ask(`SELECT database, org, to_json(observer) AS observer,
+      to_json(own AND epoch > 0) AS open, unsigned_headers AS behind FROM weir_databases ORDER BY org`, ["observer", "open"])]);
+  Object.assign(world, open && { proposals: Number(open[0].count) }, databases && { databases });
+}
+
 /** Polls while the page is visible: after new blocks, and during a halt to find its cause. */
 async function watch(world, change) {
-  let seen = -1, asked = 0;
+  let seen = -1, asked = 0, surveyed = {};
   for (; ; await wait(200)) {
     if (document.hidden) continue;
     const height = world.last?.height ?? 0, since = Date.now() - asked;
@@ -175,6 +193,10 @@ async function watch(world, change) {
       if (world.connection === "lost") await back(world);
       await world.tables.refresh(world.last);
       world.connection = "open";
+      if (surveyed.height !== world.tables.height || asked - surveyed.at > SURVEY) {
+        surveyed = { height: world.tables.height, at: asked };
+        survey(world).then(change);
+      }
     } catch (error) {
       if (node.locked(error)) location.reload(); // the token is no longer valid, so ask for another
       world.connection = "lost";

@@ -17,9 +17,9 @@ export const flag = database && ` --database ${database}`;
 
 /** An error response from the node, or a failure to reach it. */
 export class Refusal extends Error {
-  constructor(message, { sqlstate = "", hint = "", detail = "", position = 0, status = 0, code = 0 } = {}) {
+  constructor(message, { sqlstate = "", hint = "", detail = "", context = "", notices = [], position = 0, operation = 0, status = 0, code = 0 } = {}) {
     super(message);
-    Object.assign(this, { sqlstate, hint, detail, position, status, code });
+    Object.assign(this, { sqlstate, hint, detail, context, notices, position, operation, status, code });
   }
 }
 
@@ -109,9 +109,13 @@ let pathOfRole = "";
 /** Makes queries use the default search path of a role, or without one that of the node. */
 export function resolveNamesAs(role) { pathOfRole = role ? `&${new URLSearchParams({ search_path_of: role })}` : ""; }
 
+const send = async (path, body) => (await call(path, { method: "POST", headers: { "Content-Type": "application/octet-stream" }, body })).json();
+
 /** Submits a signed transaction, and returns its receipt. */
-export const submit = async (body) =>
-  (await call("/v1/tx", { method: "POST", headers: { "Content-Type": "application/octet-stream" }, body })).json();
+export const submit = (body) => send("/v1/tx", body);
+
+/** Returns the columns and rows of a signed call; see docs/spec/calls.md. */
+export const outcome = (body) => send("/v1/call", body);
 
 /** Returns what a proposal or a script would change. */
 export const preview = async (request, signal) =>

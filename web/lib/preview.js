@@ -1,21 +1,26 @@
 // Shows what a script would change, as this node computes it: see POST /v1/preview.
 import { html, Component } from "./html.js";
+import { whySuspended } from "./codes.js";
 import { Diff } from "./diff.js";
 import { Failure, Note, Part, Table } from "./parts.js";
 import { cell, codes, count, isNumber, listed, plain } from "./text.js";
 import * as node from "./node.js";
+
+const MOST = 10_000; // rows of each relation that a node returns
 
 /** @param request the body of the request */
 export class Preview extends Component {
   componentDidMount() { this.compute(); }
   componentWillUnmount() { this.gone.abort(); }
   compute = async () => {
+    const { limit } = this;
     this.gone?.abort();
     const { signal } = (this.gone = new AbortController());
     this.setState({ preview: null, error: null });
-    const update = await node.preview(this.props.request, signal).then((preview) => ({ preview }), (error) => ({ error }));
+    const update = await node.preview({ ...this.props.request, limit }, signal).then((preview) => ({ preview }), (error) => ({ error }));
     if (!signal.aborted) this.setState(update);
   };
+  more = () => { this.limit = MOST; this.compute(); };
   render(_, { preview, error }) {
     const again = html`<p><button class="quiet" onClick=${this.compute}>Compute it again</button></p>`;
     if (!preview) return html`<${Part} title="Preview" note=${error && again}>
@@ -35,7 +40,7 @@ export class Preview extends Component {
         ${uses.length > 0 && html`<p class="soft">It uses ${plain(listed(uses.map((u) => `${u.kind} ${u.name} of ${u.owner}`)))}.</p>`}<//>
       <${Part} title="Preview" note=${html`What would change in the rows of block ${count(height)}. This node computed it, without a proof.${again}`}>
         ${partial.length > 0 && html`<p><strong class="wait">This is computed as if the rows that you may not read did not exist in ${plain(listed(partial))}.</strong></p>`}
-        <ol class="versions effects">${changed.map((r) => html`<${Effect} ...${r} />`)}
+        <ol class="versions effects">${changed.map((r) => html`<${Effect} ...${r} onMore=${!this.limit && this.more} />`)}
           ${!changed.length && !effects.length && html`<li>No row ${hidden.length > 0 && "that you may read "}would change.</li>`}
           ${hidden.length > 0 && html`<li><strong class="wait">You may not read ${plain(listed(hidden))}, which could change too.</strong></li>`}
           ${same.length > 0 && html`<li class="soft">Unchanged: ${plain(listed(same))}.</li>`}</ol><//>`;
@@ -43,9 +48,9 @@ export class Preview extends Component {
 }
 
 function Effect(effect) {
-  const { name, kind, change, reason, columns_before: old = [], columns_after: fresh = [], totals = [], rows = [] } = effect;
+  const { name, kind, change, reason, columns_before: old = [], columns_after: fresh = [], totals = [], rows = [], onMore } = effect;
   const title = html`<h3>${plain(name)} <span class="soft">${plain(kind)}, ${plain(change)}</span></h3>`;
-  if (change === "suspended") return html`<li>${title}<p><strong class="stop">It would be suspended${reason && html`: ${plain(reason)}`}.</strong></p></li>`;
+  if (change === "suspended") return html`<li>${title}<p><strong class="stop">It would be suspended.</strong> ${plain(whySuspended(reason))}</p></li>`;
   const counts = ["inserted", "updated", "deleted"].filter((what) => effect[what]), affected = counts.reduce((sum, what) => sum + effect[what], 0);
   const figures = [{ column: html`<span class="soft">rows</span>`, before: String(effect.rows_before ?? 0), after: String(effect.rows_after ?? 0) },
     ...totals.map((t) => ({ ...t, column: html`<span class="soft">sum of</span> ${plain(t.column)}` }))];
@@ -57,7 +62,8 @@ function Effect(effect) {
         <td class="number">${plain(before ?? "–")}</td><td class="number">${plain(after ?? "–")}</td>
         <td class="number"><strong>${difference(before, after)}</strong></td></tr>`)}<//></div>
     ${rows.length > 0 && html`<${Examples} name=${name} old=${old} fresh=${fresh} rows=${rows} />`}
-    ${rows.length > 0 && rows.length < affected && html`<p class="soft">These are ${count(rows.length)} of the ${count(affected)} rows.</p>`}</li>`;
+    ${rows.length > 0 && rows.length < affected && html`<p class="soft">These are ${count(rows.length)} of the ${count(affected)} rows.${" "}
+      ${onMore && html`<button class="quiet" onClick=${onMore}>Show ${affected > MOST ? count(MOST) : "all"}</button>`}</p>`}</li>`;
 }
 
 function columnChanges(old, fresh) {

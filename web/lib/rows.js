@@ -37,7 +37,7 @@ export function question(relation, limit = MOST) {
   const timed = (relation.plain || relation.rows <= TIMED) && relation.columns[rolesOf(relation.columns).time]; // newest first, like late rows
   const by = relation.columns.some((c) => c.name === "weir_offset") ? "weir_offset"
     : (timed || (relation.rows <= SORTED && relation.columns[measure(relation)]))?.name;
-  const order = by ? ` ORDER BY ${quoted(by)} DESC` : "";
+  const order = by ? ` ORDER BY ${quoted(by)} DESC${relation.columns.some((c) => c.name === by && c.not_null) ? "" : " NULLS LAST"}` : "";
   return `SELECT * FROM ${qualified(relation)}${order} LIMIT ${limit}`;
 }
 

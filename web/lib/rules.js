@@ -1,7 +1,7 @@
 // The definitions behind a proven result, and what the user demands of them.
 import { html, Component } from "./html.js";
 import { ProvenSql } from "./sql.js";
-import { listed, plain } from "./text.js";
+import { accented, listed, plain } from "./text.js";
 
 const PAUSE = 300; // milliseconds without typing, after which a proof is verified again
 
@@ -40,7 +40,7 @@ export class Demands extends Component {
 export const Rules = ({ proof: { rules, demand } }) => html`<div class="rules">
   ${demand.approvedBy.length > 0 && html`<p><strong>Owned or approved by ${plain(listed(demand.approvedBy))}, as you require.</strong></p>`}
   ${demand.rules.length > 0 && html`<p><strong>These are the rules that you require.</strong></p>`}
-  ${rules.summary.map((text, i) => html`<p class=${i < (rules.sole?.length ?? 0) ? "sole" : null}>${plain(text)}</p>`)}
-  ${rules.objects.map(({ text, sql, earlier = [] }) => html`<details><summary>${plain(text)}</summary><${ProvenSql} text=${sql} />
+  ${rules.summary.map((text, i) => html`<p class=${i < (rules.sole?.length ?? 0) ? "sole" : null}>${plain(accented(text))}</p>`)}
+  ${rules.objects.map(({ text, sql, earlier = [] }) => html`<details><summary>${plain(accented(text))}</summary><${ProvenSql} text=${sql} />
     ${earlier.map((formula) => html`<p>The earlier formula of height ${formula.height}:</p><${ProvenSql} text=${formula.sql} />`)}</details>`)}
   <p class="soft">Open a definition to see its SQL. Together they have the hash <code>${rules.hash}</code></p></div>`;

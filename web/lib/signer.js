@@ -1,9 +1,12 @@
 // Signs statements with a key that the user has loaded, as docs/spec/envelope.md and header.md specify. The key is
 // only in the memory of this page. A node accepts no unsigned write, so another site cannot make the browser write.
 import { html, Component } from "./html.js";
+import { Download } from "./download.js";
+import { ProposalLink } from "./history.js";
 import { concat, decrypt, fromHex, parse, privateKey, utf8 } from "./keyfile.js";
-import { Failure, Note, sentence } from "./parts.js";
+import { Failure, Note, Rows, sentence } from "./parts.js";
 import { Script } from "./sql.js";
+import { verbOf } from "./statements.js";
 import { codes, count, plain, short, some } from "./text.js";
 import * as node from "./node.js";
 import * as writing from "./write.js";
@@ -147,19 +150,30 @@ export function Outstanding() {
 const seen = new WeakSet();
 
 /** @param {import("./write.js").Write & {elsewhere?: boolean}} props */
-function Outcome({ state, delay, receipt, error, elsewhere }) {
+function Outcome({ state, statements, delay, receipt, returned, error, elsewhere }) {
   if (!elsewhere && !writing.undecided()) seen.add(writing.current());
-  if (state === "committed") return html`<${Receipt} ...${receipt} />`;
-  if (state === "refused") return html`<div role="alert"><${Failure} error=${error} />
-    ${/by an append operation/.test(error.message) && html`<p>The console cannot do that. Use weir sql, psql or weir load.</p>`}</div>`;
+  if (state === "committed") return html`<${Receipt} ...${receipt} statements=${statements} />${returned && html`<${Returned} answer=${returned} />`}`;
+  if (state === "refused") return html`<div role="alert"><${Failure} error=${error} /><${Notices} all=${error.notices} />
+    ${error.operation > 0 && html`<p>Nothing was applied. Statement ${error.operation} has failed:</p>
+      <pre class="sql place"><mark>${plain(statements[error.operation - 1] ?? "")}</mark></pre>`}</div>`;
   if (state === "unknown") return html`<div role="alert"><${Note} tone="stop" title="It is not known whether the transaction was applied.">
     ${plain(sentence(error.message))} It can no longer apply, so the data shows whether it has.<//></div>`;
   return html`<p class="soft" role="status">Waiting for a block.${delay
     && html` ${plain(sentence(delay))} This tab keeps sending the same transaction, even after a reload. It applies at most once.`}</p>`;
 }
 
-const Receipt = ({ height, late, rejected, notices = [] }) => html`<div class="note" role="status">
+const Receipt = ({ height, statements, counts = [], notices }) => html`<div class="note" role="status">
   <strong>Committed${height > 0 && ` in block ${count(height)}`}.</strong>
-  ${late > 0 && html`<p>${some(late, "row")} arrived late.</p>`}
-  ${rejected > 0 && html`<p><strong class="wait">The stream rejected ${some(rejected, "row")}.</strong></p>`}
-  ${notices.map((n) => html`<p>${plain([sentence(n.message), n.detail, n.hint].filter(Boolean).join(" "))}</p>`)}</div>`;
+  ${statements.map(verbOf).map((verb, i) => verb && i < counts.length && html`<p>${verb}: ${some(counts[i], "row")}.</p>`)}
+  <${Notices} all=${notices} /></div>`;
+
+const Notices = ({ all = [] }) => all.map(({ message, detail, hint }) => {
+  const id = message.match(/^this is proposal (\d+)/i)?.[1];
+  return html`<p>${plain([sentence(message), detail, hint].filter(Boolean).join(" "))}${id && html` See <${ProposalLink} id=${id} />.`}</p>`;
+});
+
+function Returned({ answer }) {
+  if (answer instanceof Error) return html`<${Note} tone="wait" title="The rows that it has returned could not be fetched.">${plain(sentence(answer.message))}<//>`;
+  const { columns, rows = [] } = answer;
+  return columns && html`<${Rows} caption="Returned rows" columns=${columns} rows=${rows} exact /><${Download} answer=${{ ...answer, rows }} />`;
+}

@@ -40,13 +40,13 @@ function tokenEnd(sql, start, from) {
 
 /**
  * @param {string} sql
- * @returns {{text: string, words: string}[]} each statement, and its tokens in lower case, separated by spaces
+ * @returns {{text: string, tokens: string[], words: string}[]} `words` has the tokens in lower case, separated by spaces
  */
 function split(sql) {
   const out = [], next = new RegExp(START, "g");
   let from = 0, tokens = [], depth = 0; // of BEGIN ATOMIC, and of CASE within it
   const close = (end) => {
-    if (tokens.length) out.push({ text: sql.slice(from, end).trim(), words: tokens.join(" ").toLowerCase() });
+    if (tokens.length) out.push({ text: sql.slice(from, end).trim(), tokens, words: tokens.join(" ").toLowerCase() });
     [from, tokens] = [end + 1, []];
   };
   for (let found; (found = next.exec(sql));) {
@@ -76,6 +76,12 @@ const LOSES = /^(update|delete|merge|truncate|erase|drop|reassign|call|do) |^(wi
  */
 export const irreversible = (sql) => split(sql).some(({ words }) => LOSES.test(words) && !words.startsWith("call propose "));
 
+/**
+ * Returns the verb of a statement that changes rows, or undefined.
+ * @type {(sql: string) => string | undefined}
+ */
+export const verbOf = (sql) => split(sql)[0]?.words.match(/^(insert|update|delete|merge) /)?.[1].toUpperCase();
+
 /** Validators refuse these statements too, but only once their passwords are in a block. */
 const CREDENTIALS = [
   /^create (temporary )?(sink|catalog|connection|secret|subscription|user mapping) /,
@@ -83,16 +89,61 @@ const CREDENTIALS = [
   /^(create|alter) (role|user|group) .* password (e?'|\$)/s,
 ];
 
+/** Returns the value of a string constant, or undefined for another token and for a string with escapes or continuations. */
+const stringOf = (token = "") => token.match(/^(\$[^$]*\$)(.*)\1$/s)?.[2] ?? token.match(/^'((?:[^']|'')*)'$/)?.[1].replaceAll("''", "'");
+
+/**
+ * Returns the script that a CALL of propose names, and the joint role that would run it.
+ * @type {(sql: string) => {sql: string, role: string} | undefined}
+ */
+export function proposed(sql) {
+  const [{ tokens, words }, ...more] = split(sql);
+  if (more.length || !words.startsWith("call propose (") || tokens[4] !== ",") return undefined;
+  const at = tokens.findIndex((token, i) => token.toLowerCase() === "role" && tokens[i + 1] + tokens[i + 2] === "=>");
+  const script = stringOf(tokens[3]), role = at > 0 && /^[,)]$/.test(tokens[at + 4]) && stringOf(tokens[at + 3]);
+  return script && role ? { sql: script, role } : undefined;
+}
+
+/**
+ * Returns the interval at which a script recurs, as it is written there.
+ * @type {(script: string) => string | undefined}
+ */
+export function recurrence(script) {
+  const first = split(script).find(({ words }) => !words.startsWith("set "));
+  return first?.words.startsWith("call repeat_every (") ? first.tokens.slice(3, -1).map((token) => stringOf(token) ?? token).join(" ") : undefined;
+}
+
+/** Begins a statement whose rows the block records. */
+export const OUTCOME = "/* weir:outcome */ ";
+
+const RETURNS = /^(select|values|with) |^call (?!(propose|vote) )|^(insert|update|delete|merge) .* returning /s;
+
+/** Validators take rows for a stream only from a routine or in a binary batch, so its INSERT goes into a DO block. */
+function asSigned({ text, tokens, words }, streams) {
+  let name = 2;
+  while (tokens[name + 1] === ".") name += 2;
+  if (!words.startsWith("insert into ") || RETURNS.test(words) || !streams.includes(unquoted(tokens[name] ?? ""))) return text;
+  let quote = "$$";
+  while (text.includes(quote)) quote = `$x${quote.slice(1)}`;
+  return `DO ${quote} BEGIN\n${text}\n; END ${quote}`; // it can end in a comment
+}
+
+/** @type {(identifier: string) => string} */
+export const unquoted = (name) => (name[0] === '"' ? name.slice(1, -1).replaceAll('""', '"') : name.toLowerCase());
+
 /**
  * Returns the statements to sign for a script. They are one transaction, so BEGIN and COMMIT around them are omitted.
- * @type {(sql: string) => string[]}
+ * @param {string} sql
+ * @param {string[]} streams the names of all streams
+ * @returns {string[]}
  */
-export function transaction(sql) {
+export function transaction(sql, streams = []) {
   let all = split(sql);
   if (all.length > 2 && /^(begin|start transaction)$/.test(all[0].words) && /^(commit|end)$/.test(all.at(-1).words)) all = all.slice(1, -1);
   if (all.some(({ words }) => CREDENTIALS.some((pattern) => pattern.test(words)))) {
     throw Object.assign(new Error("A statement with a password or a connector is not signed, because every member would see it."),
       { hint: "Set passwords with weir passwd, and move rows with weir edge or weir export." });
   }
-  return all.map((statement) => statement.text);
+  if (all.length === 1 && RETURNS.test(all[0].words)) return [OUTCOME + all[0].text];
+  return all.map((statement) => asSigned(statement, streams));
 }

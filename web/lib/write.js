@@ -2,6 +2,7 @@
 // nothing. A pending write is kept across reloads, and only its signed bytes are ever sent again.
 import { fromHex, hex } from "./keyfile.js";
 import * as node from "./node.js";
+import { OUTCOME } from "./statements.js";
 
 const STORED = `weir write${node.base}`;
 const PAUSE = 1_000; // milliseconds after which a transaction is sent again
@@ -17,6 +18,7 @@ const INCONCLUSIVE = [11, 13, 15, 16];
  * @property {"signing" | "pending" | "committed" | "refused" | "unknown"} state
  * @property {string} [delay] why a pending write is being sent again
  * @property {object} [receipt]
+ * @property {object | Error} [returned] the columns and rows that a committed call has returned, or why they are missing
  * @property {Error} [error]
  */
 
@@ -50,7 +52,8 @@ async function decide(bytes, doubtful) {
   update({ state: "pending" });
   for (; ; await new Promise((done) => setTimeout(done, PAUSE))) {
     try {
-      return { state: "committed", receipt: await node.submit(bytes) };
+      const receipt = await node.submit(bytes);
+      return { state: "committed", receipt, returned: write.statements[0].startsWith(OUTCOME) && await node.outcome(bytes).catch((error) => error) };
     } catch (error) {
       const full = error.code === POOL_FULL || error.code === WAITING_FULL;
       if (error.code && !full) return { state: doubtful && INCONCLUSIVE.includes(error.code) ? "unknown" : "refused", error };

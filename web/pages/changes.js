@@ -4,10 +4,12 @@ import { changeOf, COLUMNS, History, historyLink, objectName, ProposalLink, utc,
 import { link } from "../lib/intake.js";
 import { Note, Part, Table } from "../lib/parts.js";
 import { Polled, recordsIfAny } from "../lib/polled.js";
+import { recurrence } from "../lib/statements.js";
 import { count, listed, plain } from "../lib/text.js";
-import { isPending, Proposal, State } from "./proposal.js";
+import { isPending, Proposal, State, withLapse } from "./proposal.js";
 
 const PAGE = 20; // entries of a list that are shown initially
+const LAPSES_SHOWN = 5; // the first protocol version in which a proposal's state tells at once that it has lapsed
 const EXCERPT = 160; // characters of a proposal in the list
 
 export function Changes({ about, world }) {
@@ -15,7 +17,7 @@ export function Changes({ about, world }) {
   if (id) return html`<${definition ? Definition : Proposal} id=${id} world=${world} />`;
   return html`<h1>Changes <span class="soft">that members have proposed and made.</span></h1>
     <${Part} title="Proposals" note="Those that are still to be decided or to run come first.">
-      <${Paged} world=${world} load=${proposals} List=${Proposals} none="Nothing has been proposed." /><//>
+      <${Paged} world=${world} load=${(limit, signal) => proposals(limit, signal, world)} List=${Proposals} none="Nothing has been proposed." /><//>
     <${Part} title="Definitions" note="Every change of a relation, type or function, newest first">
       <${Paged} world=${world} load=${definitions} List=${Definitions} none="No change has been recorded." /><//>`;
 }
@@ -29,18 +31,22 @@ class Paged extends Component {
   }
 }
 
-async function proposals(limit, signal) {
+async function proposals(limit, signal, world) {
   const all = await recordsIfAny(`SELECT id, org, left(statement, ${EXCERPT + 1}) AS text, state, code, yes, needed, ${utc("ends_at")}
     FROM weir_proposals ORDER BY state IN ('open', 'approved') DESC, id DESC LIMIT ${limit}`, signal);
   const scripts = !all.length ? [] : await recordsIfAny(`SELECT proposal, role, left(script, ${EXCERPT + 1}) AS text, to_json(missing) AS missing
     FROM weir_scripts WHERE proposal IN (${all.map((p) => p.id)})`, signal, ["missing"]);
-  return all.map((p) => ({ ...p, ...scripts.find((s) => s.proposal === p.id) }));
+  const joined = all.map((p) => ({ ...p, ...scripts.find((s) => s.proposal === p.id) }));
+  if (world.status.protocol_version >= LAPSES_SHOWN) return joined;
+  for (const [i, p] of joined.entries()) if (isPending(p)) joined[i] = await withLapse(p, signal);
+  return joined;
 }
 
 const Proposals = ({ all }) => html`<ul class="proposals">${all.map((p) => html`<li key=${p.id} class=${isPending(p) ? "pending" : null}>
   <a href="#/changes/${p.id}">Proposal ${p.id}</a>
   <span class="soft">by ${plain(p.org)}${p.role && html`, for ${plain(p.role)}`}</span>
-  <span><${State} proposal=${p} />${p.state === "open" && (p.missing ? html`, waiting for ${plain(listed(p.missing))}` : `, ${p.yes} of ${p.needed} votes`)}</span>
+  <span><${State} proposal=${p} />${p.state === "open" && (p.missing ? html`, waiting for ${plain(listed(p.missing))}` : `, ${p.yes} of ${p.needed} votes`)}
+    ${p.state === "approved" && `, next run ${p.ends_at}`}${isPending(p) && recurrence(p.text) && html`, every ${plain(recurrence(p.text))}`}</span>
   <code>${plain(p.text.slice(0, EXCERPT).replace(/[\t\n\r ]+/g, " "))}${p.text.length > EXCERPT && "…"}</code></li>`)}</ul>`;
 
 const definitions = (limit, signal) => recordsIfAny(`SELECT ${COLUMNS} FROM weir_definitions WHERE change <> 'existing'

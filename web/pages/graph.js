@@ -37,7 +37,9 @@ export function Graph({ about, world }) {
 }
 
 class Flow extends Component {
-  state = { wanted: "", owner: "", troubled: false };
+  state = { wanted: "", owner: "", troubled: false, ...history.state };
+  /** The entry of the browser's history keeps the filter, for Back and for a reload. */
+  filter(change) { this.setState(change, () => history.replaceState(this.state, "")); }
   shouldComponentUpdate({ all }, state) { return all !== this.props.all || state !== this.state; }
 
   render({ all, about, light }, { wanted, owner, troubled }) {
@@ -46,15 +48,15 @@ class Flow extends Component {
       <${Note} title="The graph has nothing with this name."><a href="#/graph">See the whole graph</a>.<//><//>`;
     const matching = focus ? [focus] : all.filter((v) => v.name.toLowerCase().includes(text) && (!owner || v.owner === owner) && (!troubled || v.tone));
     const kept = around(matching), shown = all.filter((v) => kept.has(v)), marked = new Set(shown.length > matching.length ? matching : []);
-    const causes = [...new Set(shown.filter((v) => v.tone).map((v) => (v.tone === "wait" && v.detail ? v : v.cause ?? v)))];
+    const causes = [...new Set((focus ? shown : all).filter((v) => v.tone).map((v) => (v.tone === "wait" && v.detail ? v : v.cause ?? v)))];
     return html`${focus ? html`<${Focus} vertex=${focus} />` : html`<h1>Graph <span class="soft">of how rows flow.</span></h1>`}
-      <${Problems} causes=${causes.sort((a, b) => severity(b) - severity(a))} light=${light} />
+      <${Problems} causes=${causes.sort((a, b) => severity(b) - severity(a))} light=${light} focused=${!!focus} />
       <section class="flow" aria-label="Graph">
         ${!focus && html`<div class="actions">
-          <label>Find <input type="search" value=${wanted} spellcheck="false" autocapitalize="off" onInput=${(e) => this.setState({ wanted: e.target.value })} /></label>
-          <label>Owner <select value=${owner} onChange=${(e) => this.setState({ owner: e.target.value })}><option value="">any</option>
+          <label>Find <input type="search" value=${wanted} spellcheck="false" autocapitalize="off" onInput=${(e) => this.filter({ wanted: e.target.value })} /></label>
+          <label>Owner <select value=${owner} onChange=${(e) => this.filter({ owner: e.target.value })}><option value="">any</option>
             ${[...new Set(all.map((v) => v.owner))].sort(byName).map((name) => html`<option value=${name}>${codes(name)}</option>`)}</select></label>
-          <label><input type="checkbox" checked=${troubled} onChange=${() => this.setState({ troubled: !troubled })} /> Only problems</label>
+          <label><input type="checkbox" checked=${troubled} onChange=${() => this.filter({ troubled: !troubled })} /> Only problems</label>
           <span class="soft" role="status">${shown.length < all.length && `${count(shown.length)} of `}${count(all.length)} shown. Select one to see only its inputs and readers.</span></div>`}
         ${shown.length > MAX_DRAWN ? html`<${Note} title="The graph draws at most ${MAX_DRAWN} relations and links.">Narrow them down by name or owner.<//>`
           : narrow.matches && !focus && shown.length > MAX_ON_PHONE ? html`<${Tiles} shown=${shown} />` : html`<${Drawings} shown=${shown} marked=${marked} />`}</section>`;
@@ -67,9 +69,9 @@ const Focus = ({ vertex: v }) => html`<div class="title">
 
 /** Lists the causes of trouble. What merely depends on a stopped view or link is counted with that. */
 class Problems extends Component {
-  render({ causes, light }, { more }) {
+  render({ causes, light, focused }, { more }) {
     return html`<${Part} title="State" note=${light && "A light node does not know links and work. Ask a full node for those."}>
-      ${!causes.length && html`<p>${light ? "No view is suspended." : "Nothing is suspended, paused or slow."}</p>`}
+      ${!causes.length && html`<p>${light ? "No view" : "Nothing"}${focused && " shown here"} is suspended${!light && ", paused or slow"}.</p>`}
       <ul class="problems">${causes.slice(0, more ? causes.length : FEW).map((v) => {
         const affected = v.tone === "stop" ? reach(v.readers, "readers").size : 0;
         return html`<li key=${v.id}><a href=${focusOn(v)}>${v.kind === "link" && "link "}${plain(v.name)}</a> <strong class=${v.tone}>${plain(v.state)}</strong>${" "}

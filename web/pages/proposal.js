@@ -1,12 +1,14 @@
 // The page of one proposal: its text, what it changes, its votes, and the user's own vote.
 import { html, Component } from "../lib/html.js";
+import { errorName } from "../lib/codes.js";
 import { Change, changeOf, historyLink, objectName, utc, versions } from "../lib/history.js";
 import { concat, hex, utf8 } from "../lib/keyfile.js";
-import { Note, Part, Table } from "../lib/parts.js";
+import { Note, Part, sentence, Table } from "../lib/parts.js";
 import { Polled, recordsIfAny } from "../lib/polled.js";
 import { Preview } from "../lib/preview.js";
 import { Sign, uint32 } from "../lib/signer.js";
 import { Script } from "../lib/sql.js";
+import { recurrence } from "../lib/statements.js";
 import { listed, plain } from "../lib/text.js";
 import * as node from "../lib/node.js";
 
@@ -15,7 +17,17 @@ import * as node from "../lib/node.js";
 export const isPending = ({ state }) => state === "open" || state === "approved";
 
 export const State = ({ proposal: { state, code } }) => html`<strong class=${isPending({ state }) ? "wait" : state === "failed" ? "stop" : null}>
-  ${plain(state)}${code && html` with error ${plain(code)}`}</strong>`;
+  ${plain(state)}${code && state !== "lapsed" && html`${state === "approved" ? ", last attempt failed" : ""}: ${plain(errorName(code))}`}</strong>`;
+
+/**
+ * Adds to a script why it has lapsed, if it has. Before protocol version 5, its state says so only after the next vote.
+ * @type {(proposal: object, signal: AbortSignal) => Promise<object>}
+ */
+export async function withLapse(p, signal) {
+  if (!p.role || (!isPending(p) && p.state !== "lapsed")) return p;
+  const error = await node.preview({ proposal: Number(p.id), uses_only: true }, signal).then(() => null, (refusal) => refusal);
+  return /^proposal \d+ has lapsed/.test(error?.message) ? { ...p, state: "lapsed", lapse: `${sentence(error.message)} ${error.hint}` } : p;
+}
 
 /**
  * Computes the digest of docs/spec/joint.md. It does not use Web Crypto, which pages without https lack.
@@ -46,13 +58,14 @@ export class Proposal extends Component {
       const terms = { text: script?.script ?? proposal.statement, role: script?.role ?? "", at: BigInt(script?.at ?? 0), parties: script?.parties ?? [] };
       this.terms = { ...terms, digest: await digestOf(terms) };
     }
-    return { ...proposal, ...this.terms, id, votes, joint, missing: script?.missing ?? orgs.map((o) => o.org) };
+    return withLapse({ ...proposal, ...this.terms, id, votes, joint, missing: script?.missing ?? orgs.map((o) => o.org) }, signal);
   };
   render({ id, world }) {
     return html`<${Polled} version=${world.tables.height} load=${this.load} show=${(p) => (!p
       ? html`<h1>Proposal ${id}</h1><${Part} title="Not found"><${Note} title="There is no proposal with this number.">
         <a href="#/changes">See all proposals</a>.<//><//>`
       : html`<h1>Proposal ${id} <span class="soft">by ${plain(p.org)}:</span> <${State} proposal=${p} /></h1>
+        ${p.lapse && html`<${Part} title="State"><${Note} tone="stop" title="It can no longer run.">${plain(p.lapse)}<//><//>`}
         <${Text} proposal=${p} />
         ${p.role && isPending(p) && html`<${Preview} key=${world.tables.versions} request=${{ proposal: Number(id) }} />`}
         ${p.role && p.state === "passed" && html`<${Applied} id=${id} />`}
@@ -62,10 +75,11 @@ export class Proposal extends Component {
 }
 
 /** Shows all that the digest covers. */
-const Text = ({ proposal: { text, role, at, parties, digest } }) => html`<${Part} title=${role ? "Script" : "Statement"} note="A vote approves exactly this.">
+const Text = ({ proposal: { text, role, at, parties, digest, state, ends_at: next } }) => html`<${Part} title=${role ? "Script" : "Statement"} note="A vote approves exactly this.">
   <${Script} text=${text} />
   <dl class="facts terms">${role && html`<dt>Runs as</dt><dd>${plain(role)}</dd>
-      <dt>Runs</dt><dd>${at ? `at ${exactTime(at)}` : "once it is approved"}</dd>
+      <dt>Runs</dt><dd>${at ? `at ${exactTime(at)}` : "once it is approved"}${recurrence(text) && html`, and then every ${plain(recurrence(text))}`}</dd>
+      ${state === "approved" && html`<dt>Next run</dt><dd>${next}</dd>`}
       <dt>Parties</dt><dd>${plain(listed(parties))} <span class="soft">must approve. The script can change what belongs to them.</span></dd>`}
     <dt>Digest</dt><dd><code>${digest}</code><br /><span class="soft">This page computed it from what it shows here.</span></dd></dl><//>`;
 
