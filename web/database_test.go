@@ -38,6 +38,7 @@ func TestPrivateDatabaseInBrowser(t *testing.T) {
 
 	c.open("", 1280, 800)
 	c.has("select.database option", "ab")
+	c.has(".readers", "Every node of the network can read it.")
 	c.Run(`(() => { const choice = document.querySelector("select.database");
 		choice.value = "ab"; choice.dispatchEvent(new Event("change")); })()`)
 	c.Until(`location.pathname === "/db/ab/" && document.title.includes("ab")`)
@@ -46,6 +47,7 @@ func TestPrivateDatabaseInBrowser(t *testing.T) {
 		c.open(page, 390, 800)
 		c.has("footer", "unverified")
 		c.Until(`document.querySelector("select.database").value === "ab"`)
+		c.has(".readers", "Only the nodes of weir can read it.")
 		c.fits("html")
 		c.shoot("database-" + strings.ReplaceAll(page, "/", "-"))
 	}

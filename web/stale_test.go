@@ -21,4 +21,8 @@ func TestStaleRowsAreShownOnRequestInBrowser(t *testing.T) {
 	c.has("main", "This tab accepts stale rows.", "No row matches.")
 	c.press("Refuse stale rows")
 	c.has("[role=alert]", "is stale")
+	c.open("graph", 1280, 800)
+	c.has(".box", "north: rates")
+	c.has(".problems li", "link north: rates")
+	c.shoot("link")
 }

@@ -16,9 +16,11 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"weir/client"
 	"weir/client/api"
 	"weir/internal/browser"
 	"weir/internal/longtest"
@@ -148,6 +150,8 @@ type console struct {
 	conn        *pgconn.PgConn
 	genesisHash string
 	genesisFile string
+	nodeURL     string
+	keys        map[string]*client.Key // of the organisations, for as and try
 	// query, if set, is proven in place of the requested one. forge alters the rows in proofs.
 	query atomic.Pointer[string]
 	forge atomic.Bool
@@ -162,7 +166,7 @@ const substituted = "X-Substituted"
 
 // openConsole runs a script on a node, and opens a browser.
 func openConsole(t *testing.T, n *nodetest.Network, script string) *console {
-	c := &console{genesisFile: n.GenesisFile()}
+	c := &console{genesisFile: n.GenesisFile(), nodeURL: n.URL()}
 	genesis, err := os.ReadFile(n.GenesisFile())
 	if err != nil {
 		t.Fatal(err)
@@ -213,6 +217,28 @@ func (c *console) exec(sql string) {
 	}
 }
 
+// try runs a statement that an organisation signs with its admin key.
+func (c *console) try(org, sql string) error {
+	node, err := client.New(c.nodeURL)
+	if err != nil {
+		return err
+	}
+	defer node.Close()
+	signer, err := node.NewSigner(c.T.Context(), c.keys[org], org)
+	if err == nil {
+		_, err = signer.Exec(c.T.Context(), sql)
+	}
+	return err
+}
+
+// as is try for a statement that must succeed.
+func (c *console) as(org, sql string) {
+	c.T.Helper()
+	if err := c.try(org, sql); err != nil {
+		c.T.Fatalf("%s: %v", sql, err)
+	}
+}
+
 func (c *console) open(path string, width, height int) {
 	c.T.Helper()
 	c.Ask("Emulation.setDeviceMetricsOverride", map[string]any{
@@ -227,6 +253,16 @@ func (c *console) has(selector string, texts ...string) {
 	for _, text := range texts {
 		c.Until(fmt.Sprintf("[...document.querySelectorAll(%q)].some((e) => e.textContent.includes(%q))",
 			selector, text))
+	}
+}
+
+// await waits for a condition outside the page.
+func (c *console) await(what string, holds func() bool) {
+	c.T.Helper()
+	for end := time.Now().Add(2 * time.Minute); !holds(); time.Sleep(50 * time.Millisecond) {
+		if time.Now().After(end) {
+			c.T.Fatalf("never true: %s", what)
+		}
 	}
 }
 
@@ -371,6 +407,7 @@ func (c *console) lyingNode() {
 	c.query.Store(new("SELECT * FROM shop.sales WHERE product = 'mug'"))
 	c.has("[role=alert]", "a different query")
 	c.has(".stopped .ranking", "kettle316.48", "mug407.70")
+	c.Until(drawn) // now in grey
 	c.forge.Store(false)
 	c.query.Store(nil)
 	c.has(".verified .ranking", "mug408.70")
