@@ -12,7 +12,7 @@ const using = (files, names) => ({ files, languageOptions: { globals: names } })
 export default [
   { ignores: ["bin", "typescript", "web/packages", "web/verify/wasm_exec.js", "packaging/site/assets/iframe-worker-*.js"] },
   js.configs.recommended,
-  using(["web/**/*.js"], globals.browser),
+  using(["web/**/*.js", "web/testdata/firefox.mjs"], globals.browser),
   using(["**/*.mjs", "**/testdata/**/*.js"], globals.node),
   using(["web/verify/verify-worker.js"], globals.worker),
   using(["web/verify/**/*.js"], { Go: "readonly", weirVerify: "readonly" }),

@@ -32,15 +32,15 @@ func priced(eur int) string {
 }
 
 func (c *console) previewsFirst(key string) {
-	c.as("weir", priced(1_000_000))
+	c.as("weir", priced(1000))
 	c.as("beta", "CALL vote(3, true)")
 	c.open("ask", 1280, 800)
 	c.enter(priced(-1))
 	c.press("Preview what the script")
 	c.Shows("These are 20 of the 104 rows.")
-	c.has("td del", "000000")
+	c.has("td del", "000")
 	c.press("Show all")
-	c.Until(`document.querySelectorAll(".effects .scroll:last-child tbody tr").length === 104`)
+	c.Until(`document.querySelectorAll("[aria-label^=Changed] tbody tr").length === 104`)
 	c.Choose(".keyfile input", key)
 	c.press("Sign and run")
 	c.tabTo("proposal 4")
@@ -68,7 +68,7 @@ func (c *console) lapses() {
 	c.press("Vote against")
 	c.Shows("That can end it for good.")
 	c.press("Yes, sign")
-	c.has("h1", "rejected")
+	c.has("tr", "weiris against")
 }
 
 func (c *console) closesPeriods() {

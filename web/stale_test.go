@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"weir/app/auth"
 	"weir/internal/longtest"
 	"weir/node/nodetest"
 )
@@ -25,4 +26,18 @@ func TestStaleRowsAreShownOnRequestInBrowser(t *testing.T) {
 	c.has(".box", "north: rates")
 	c.has(".problems li", "link north: rates")
 	c.shoot("link")
+}
+
+func TestBackfillInBrowser(t *testing.T) {
+	longtest.Require(t, "drives a browser")
+	n := nodetest.Start(t, func(g *auth.Genesis) { g.Parameters.BackfillRows = 1 })
+	c := openConsole(t, n, "CREATE TABLE t AS SELECT generate_series(1, 100000) AS n")
+	// The answer would come only after the backfill.
+	c.conn.Exec(t.Context(), "CREATE MATERIALIZED VIEW total AS SELECT sum(n) FROM t")
+	c.open("graph", 1280, 800)
+	c.has(".box.wait", "backfilling")
+	c.has(".problems", "total backfilling", "It cannot be read until it has caught up.")
+	c.open("data/total", 390, 800)
+	c.Shows("This view is being backfilled.")
+	c.shoot("backfill")
 }

@@ -27,7 +27,7 @@ func TestValidatorsAndLightNodeInBrowser(t *testing.T) {
 	if out, err := exec.Command("go", "build", "-o", weir, "weir/cmd/weir").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	ports, err := testnet.FreePortsFrom(14_600, 4)
+	ports, err := testnet.FreePortsFrom(16_600, 4)
 	check(err)
 	n, err := testnet.Create(testnet.Options{
 		Dir: filepath.Join(dir, "net"), ChainID: "console", Nodes: 4, Ports: ports, Executable: weir,
@@ -56,7 +56,7 @@ func TestValidatorsAndLightNodeInBrowser(t *testing.T) {
 	c = &console{Page: browser.Open(t, home)}
 	c.open("network", 1280, 800)
 	check(n.Kill(3))
-	c.has("tr", "node3silent", "node0signs, serves this page")
+	c.has("tr", "node3 weirsilent", "node0 weirsigns, serves this page")
 	c.open("", 390, 800)
 	c.Shows("Three of four validators agree.", "one more failure could halt")
 	c.shoot("silent")
@@ -69,7 +69,7 @@ func TestValidatorsAndLightNodeInBrowser(t *testing.T) {
 	c.lacks("signs")
 	c.shoot("halted")
 	check(n.Start(2, true))
-	c.has("tr", "node2signs")
+	c.has("tr", "node2 weirsigns")
 	for _, fault := range c.Faults() {
 		t.Error(fault)
 	}

@@ -79,7 +79,10 @@ async function call(path, { headers, anonymous, below = base, ...options } = {})
   throw refusal;
 }
 
-const get = async (path) => (await call(path, { signal: AbortSignal.timeout(TIMEOUT) })).json();
+/** Returns the body of a response. One that breaks off counts as none. */
+const json = async (response) => (await response).json().catch((error) => Promise.reject(error.name === "AbortError" ? error : silent()));
+
+const get = (path) => json(call(path, { signal: AbortSignal.timeout(TIMEOUT) }));
 const post = (path, sql, signal) =>
   call(stale ? `${path}${path.includes("?") ? "&" : "?"}max_lag=0` : path,
     { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ sql }), signal });
@@ -109,7 +112,7 @@ let pathOfRole = "";
 /** Makes queries use the default search path of a role, or without one that of the node. */
 export function resolveNamesAs(role) { pathOfRole = role ? `&${new URLSearchParams({ search_path_of: role })}` : ""; }
 
-const send = async (path, body) => (await call(path, { method: "POST", headers: { "Content-Type": "application/octet-stream" }, body })).json();
+const send = (path, body) => json(call(path, { method: "POST", headers: { "Content-Type": "application/octet-stream" }, body }));
 
 /** Submits a signed transaction, and returns its receipt. */
 export const submit = (body) => send("/v1/tx", body);
@@ -118,13 +121,13 @@ export const submit = (body) => send("/v1/tx", body);
 export const outcome = (body) => send("/v1/call", body);
 
 /** Returns what a proposal or a script would change. */
-export const preview = async (request, signal) =>
-  (await call("/v1/preview", { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(request), signal })).json();
+export const preview = (request, signal) =>
+  json(call("/v1/preview", { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(request), signal }));
 
 /** Runs a query, and returns its columns with their roles, its rows as text, their height, and the elapsed milliseconds. */
 export async function query(sql, signal) {
   const began = performance.now();
-  const { columns = [], roles = [], ...answer } = await (await post(`/v1/query?roles=true${pathOfRole}`, sql, signal)).json();
+  const { columns = [], roles = [], ...answer } = await json(post(`/v1/query?roles=true${pathOfRole}`, sql, signal));
   return { ...answer, columns: columns.map((c, i) => ({ ...c, role: roles[i] })), ms: performance.now() - began };
 }
 
@@ -177,11 +180,11 @@ export const prove = async (sql, path, signal, form = "self-contained") =>
   new Uint8Array(await (await post(`/v1/prove?form=${form}&${along(path)}`, sql, signal)).arrayBuffer());
 
 /** Returns the input rows behind the rows of a view that a query selects. */
-export const why = async (sql, signal) => (await post("/v1/why", sql, signal)).json();
+export const why = (sql, signal) => json(post("/v1/why", sql, signal));
 
 /** Returns the proof file of such a lineage. */
 export async function proveWhy(sql, path, signal) {
-  const { proof } = await (await post(`/v1/why?proof=1&${along(path)}`, sql, signal)).json();
+  const { proof } = await json(post(`/v1/why?proof=1&${along(path)}`, sql, signal));
   return Uint8Array.from(atob(proof), (c) => c.charCodeAt(0));
 }
 

@@ -2,7 +2,7 @@
 import { html, Component } from "./html.js";
 import { whySuspended } from "./codes.js";
 import { Diff } from "./diff.js";
-import { Failure, Note, Part, Table } from "./parts.js";
+import { Failure, Note, Part, sentence, Table } from "./parts.js";
 import { cell, codes, count, isNumber, listed, plain } from "./text.js";
 import * as node from "./node.js";
 
@@ -55,7 +55,7 @@ function Effect(effect) {
   const figures = [{ column: html`<span class="soft">rows</span>`, before: String(effect.rows_before ?? 0), after: String(effect.rows_after ?? 0) },
     ...totals.map((t) => ({ ...t, column: html`<span class="soft">sum of</span> ${plain(t.column)}` }))];
   return html`<li>${title}
-    <p>${counts.length > 0 && `Rows: ${listed(counts.map((what) => `${count(effect[what])} ${what}`))}. `}${plain(reason ?? "")}
+    <p>${counts.length > 0 && `Rows: ${listed(counts.map((what) => `${count(effect[what])} ${what}`))}. `}${plain(sentence(reason ?? ""))}
       ${change === "changed" && plain(columnChanges(old, fresh))}</p>
     <div class="sums"><${Table} caption="Totals of ${codes(name)}" titles=${["total", "before", "after", "change"]} numbers=${["before", "after", "change"]}>
       ${figures.map(({ column, before, after }) => html`<tr><th scope="row">${column}</th>
