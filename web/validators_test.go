@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"weir/client/api"
 	"weir/internal/browser"
 	"weir/internal/longtest"
 	"weir/internal/porttest"
@@ -37,7 +38,7 @@ func TestValidatorsAndLightNodeInBrowser(t *testing.T) {
 	for i := range n.Nodes {
 		check(n.Start(i, true))
 	}
-	_, err = n.WaitReady(t.Context(), 0)
+	_, err = n.WaitFor(t.Context(), 0, func(st *api.Status) bool { return st.Height > 0 })
 	check(err)
 	home := n.Nodes[0].HTTP()
 	if out, err := exec.Command(weir, "sql", "--home", n.Dir, "--node", home, "-c", shop,
