@@ -68,9 +68,7 @@ func (b *backend) Submit(ctx context.Context, raw []byte) (*api.Receipt, error) 
 	if rej := r.Rejected; rej != nil {
 		out.Code, out.SQLState, out.Message = rej.Code, rej.SQLState, rej.Message
 		out.Hint, out.Expected, out.Operation = rej.Hint, rej.Expected, rej.Operation
-		if rej.Context != "" {
-			out.Detail, out.Context = rej.Detail, rej.Context
-		}
+		out.Detail, out.Context = b.detailOf(ctx, rej), rej.Context
 		for _, n := range rej.Notices {
 			out.Notices = append(out.Notices, httpquery.Notice(n))
 		}

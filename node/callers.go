@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"weir/app/auth"
+	"weir/app/tx"
 	"weir/app/units"
 	"weir/client/api"
 	"weir/ledger"
@@ -51,6 +52,17 @@ func (b *backend) seesBlocks(ctx context.Context) bool {
 	}
 	m, err := auth.LoadMembership(s.AuthReader(), c.Role)
 	return err == nil && m.Org == c.Role
+}
+
+// detailOf returns the detail of a rejected transaction. It can quote rows, and the caller may be a
+// relay rather than the signer.
+func (b *backend) detailOf(ctx context.Context, rej *tx.Reject) string {
+	if rej.Example != nil && readsAll(ctx, b.newest())([]uint32{rej.Example.Relation}) {
+		return rej.Example.Detail
+	} else if rej.Context != "" || rej.Detail != "" && b.seesBlocks(ctx) {
+		return rej.Detail
+	}
+	return ""
 }
 
 // producer is ranges.Server.Producer. A customer is none, since all customers of a role share its

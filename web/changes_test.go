@@ -74,10 +74,8 @@ func keyFile(t *testing.T, key *client.Key, encrypted bool) string {
 // press clicks the button whose text begins with title.
 func (c *console) press(title string) {
 	c.T.Helper()
-	button := fmt.Sprintf(`[...document.querySelectorAll("button:enabled")]
-		.find((b) => b.textContent.trim().startsWith(%q))`, title)
-	c.Until("!!" + button)
-	c.Run(button + ".click()")
+	c.Until(fmt.Sprintf(`[...document.querySelectorAll("button:enabled")]
+		.some((b) => b.textContent.trim().startsWith(%q) && (b.click(), true))`, title))
 }
 
 // enter types a script into the editor, and runs it.

@@ -54,7 +54,7 @@ func TestPrivateDatabaseInBrowser(t *testing.T) {
 	c.has("tr", "weirmember")
 	c.open("wall/notes?trust="+c.genesisHash, 1280, 800)
 	c.has("h1", "in ab")
-	c.Shows("Verified in this page")
+	c.Shows("Verified in this page", "Only the nodes of weir can read it.")
 
 	c.open("ask", 1280, 800)
 	c.enter("UPDATE notes SET n = 2")

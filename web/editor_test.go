@@ -15,6 +15,8 @@ import (
 
 const editorSchema = `CREATE TABLE weir.stock (id int PRIMARY KEY, note text);
 CREATE STREAM weir.readings (kwh int) WITH (corrections = true);
+CREATE STREAM weir.clicks (at timestamptz, WATERMARK FOR at AS at - INTERVAL '1 minute');
+INSERT INTO weir.clicks VALUES ('2026-01-05 08:31Z');
 CREATE TABLE weir."Umsätze" (at date, n numeric);
 INSERT INTO weir."Umsätze" VALUES (NULL, 1), ('2027-01-01', 2)`
 
@@ -121,7 +123,7 @@ func (c *console) failures() {
 	c.has(".signing [role=alert]", "Too few.", "It needs more.", "at RAISE")
 	c.sign("INSERT INTO stock VALUES (3); INSERT INTO stock VALUES (1); INSERT INTO stock VALUES (4)",
 		false)
-	c.has(".signing [role=alert]", "Statement 2 has failed")
+	c.has(".signing [role=alert]", "Key (id)=(1) already exists.", "Statement 2 has failed")
 	c.has(".signing mark", "INSERT INTO stock VALUES (1)")
 	c.shoot("failed-statement")
 }
@@ -156,7 +158,17 @@ func (c *console) values() {
 	c.has("table[aria-label=Rows] tbody tr:first-child", "2027-01-01")
 	c.press("Prove it")
 	c.has(".objects", `weir."Umsätze"`)
+	c.open("data/weir.clicks", 390, 700)
+	c.has(".figure .value", " UTC")
 	c.open("ask", 390, 700)
+	// A Persian word has a non-joiner, and the emoji have joiners. One of them is cut.
+	const word, family = "می\u200cروم", "👩\u200d👩\u200d👧"
+	c.enter(fmt.Sprintf("SELECT '%s', '%s', repeat('x', 158) || '%[2]s'", word, family))
+	c.has("td", word, family, "xx… ")
+	c.lacks("U+")
+	c.enter(`SELECT qty, count(*), max(at) FROM (VALUES (5, now()), (5, now()), (70, now())) v (qty, at)
+		GROUP BY 1`)
+	c.has(".bars li", "52", "701")
 	c.enter("SELECT k, sum(n) FROM (VALUES ('a', 1e59), ('b', 2)) v (k, n) GROUP BY 1")
 	c.has(".bars li", "100,000,000")
 	c.fits("html")

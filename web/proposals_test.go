@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"weir/app/auth"
 	"weir/internal/longtest"
 )
 
@@ -18,6 +19,7 @@ func TestProposalsInBrowser(t *testing.T) {
 	c.lapses()
 	c.closesPeriods()
 	c.expires()
+	c.fails()
 	c.revokes()
 	for _, fault := range c.Faults() {
 		t.Error(fault)
@@ -87,6 +89,12 @@ func (c *console) closesPeriods() {
 	c.has("[aria-label='Closed periods']", "52", "1 open adjustment",
 		"weir statement clearing.invoices 1 -o")
 	c.shoot("periods")
+	c.open("data/clearing.due", 390, 500)
+	c.has("h1", "clearing.due")
+	c.press("Why?")
+	c.Until(`document.querySelector("[aria-label=Inputs]")?.getBoundingClientRect().top < 200`)
+	c.fits("html, nav")
+	c.shoot("why")
 	c.open("changes", 1280, 800)
 	c.has(".proposals li:first-child", "approved", "next run", "every 1 month")
 	c.shoot("schedules")
@@ -108,6 +116,37 @@ func (c *console) expires() {
 	c.open("changes/10", 390, 800)
 	c.has("h1", "expired")
 	c.lacks("Approve")
+}
+
+// fails approves two scripts that insert the same key.
+func (c *console) fails() {
+	c.as("weir", "CALL propose('CREATE TABLE once (n int PRIMARY KEY)', role => 'clearing')")
+	c.as("beta", "CALL vote(11, true)")
+	for range 2 {
+		c.as("weir", "CALL propose('INSERT INTO once VALUES (1)', role => 'clearing')")
+	}
+	c.as("beta", "CALL vote(12, true)")
+	c.as("beta", "CALL vote(13, true)")
+	c.open("changes", 390, 800)
+	c.has(".proposals li", "failed: duplicate key (23505)", "open, with a vote against")
+}
+
+// Before protocol version 5, the state of a proposal does not show at once that it has lapsed.
+func TestLapseOnOlderProtocolInBrowser(t *testing.T) {
+	longtest.Require(t, "drives a browser")
+	n, keys := startJointBills(t, func(g *auth.Genesis) { g.ProtocolVersion = 4 })
+	c := openConsole(t, n, "SELECT 1")
+	c.keys = keys
+	for i, eur := range []int{1, 2, 3} {
+		if c.as("weir", priced(eur)); eur != 2 {
+			c.as("beta", fmt.Sprintf("CALL vote(%d, true)", 3+i))
+		}
+	}
+	c.open("changes", 1280, 800)
+	c.has(".proposals li", "lapsed")
+	c.open("changes/4", 1280, 800)
+	c.has("h1", "lapsed")
+	c.lacks("Your vote")
 }
 
 func (c *console) revokes() {

@@ -33,7 +33,9 @@ GRANT SELECT ON bills TO PUBLIC$$)`
 
 // startJointBills starts a network in which weir and beta own the bills of the driver alice.
 // It also returns their admin keys.
-func startJointBills(t *testing.T) (*nodetest.Network, map[string]*client.Key) {
+func startJointBills(t *testing.T, found ...func(*auth.Genesis)) (
+	*nodetest.Network, map[string]*client.Key,
+) {
 	verifytest.UseFresh(t)
 	check := func(err error) {
 		t.Helper()
@@ -50,6 +52,9 @@ func startJointBills(t *testing.T) (*nodetest.Network, map[string]*client.Key) {
 	n := nodetest.StartWithTokens(t, func(g *auth.Genesis) {
 		g.ProtocolVersion = protocol.Newest
 		g.Roles[0].Keys = []auth.RoleKey{{Key: auth.Key(keys["weir"].Public()), Admin: true}}
+		for _, change := range found {
+			change(g)
+		}
 	})
 	node, err := client.New(n.URL())
 	check(err)

@@ -2,7 +2,6 @@ package replicated
 
 import (
 	"slices"
-	"strings"
 
 	"weir/app/auth"
 	"weir/app/sysunits"
@@ -103,7 +102,7 @@ func (s *Snapshot) MissingPrivilege(view *catalog.Relation) string {
 	if rej == nil {
 		return ""
 	}
-	return strings.TrimSpace(txt.Sprintf("its owner %q gets: %s. %s", view.Owner, rej.Message, rej.Hint))
+	return txt.Sprintf("role %q is refused an input: %s. %s", view.Owner, rej.Message, rej.Hint)
 }
 
 func (s *Snapshot) readers() *sysunits.Readers {

@@ -103,7 +103,7 @@ type Receipt struct {
 	Message  string `json:"message,omitempty"`
 	Hint     string `json:"hint,omitempty"`
 	Expected uint64 `json:"expected,omitempty"` // as in Error
-	// Detail and Context are set for an error in a routine or a trigger.
+	// Context is set for an error in a routine. Any other has a Detail only for who may read it.
 	Detail  string `json:"detail,omitempty"`
 	Context string `json:"context,omitempty"`
 	// Operation is the one that was rejected, from 1, if there are several and that is known.

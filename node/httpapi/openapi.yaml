@@ -909,7 +909,7 @@ components:
         message: { type: string }
         hint: { type: string }
         expected: { type: integer, description: "As in an error." }
-        detail: { type: string, description: "Of an error in a routine or a trigger." }
+        detail: { type: string, description: "Of an error in a routine or a trigger. Of any other, only for a caller who may read it." }
         context: { type: string, description: "As in an error." }
         operation: { type: integer, description: "Which of several operations was rejected, from 1." }
         counts: { type: array, items: { type: integer }, description: "The rows that each statement has changed. A resend and a light node omit it." }

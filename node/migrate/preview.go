@@ -10,6 +10,7 @@ import (
 	"weir/app"
 	"weir/app/auth"
 	"weir/app/execute"
+	"weir/app/joint"
 	"weir/app/members"
 	"weir/app/replicated"
 	"weir/app/statement"
@@ -112,6 +113,10 @@ func (p *previewer) previewProposal(ctx context.Context, r *api.PreviewRequest) 
 	s := b.Members()
 	sc, uses, lapsed := s.Script(r.Proposal), s.Joint().Load(r.Proposal), s.CheckNotLapsed(r.Proposal)
 	_, open := auth.LoadProposals(s.Auth)
+	if lapsed == nil && sc != nil && slices.Contains(open, r.Proposal) { // its state can lag
+		unwritten := func(uint32) bool { return false }
+		lapsed = joint.Lapsed(r.Proposal, s.Joint().Outdated(p.today.Catalog, r.Proposal, unwritten))
+	}
 	switch b.Abort(); {
 	case lapsed != nil:
 		return nil, lapsed

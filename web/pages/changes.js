@@ -5,7 +5,7 @@ import { link } from "../lib/intake.js";
 import { Note, Part, Table } from "../lib/parts.js";
 import { Polled, recordsIfAny } from "../lib/polled.js";
 import { recurrence } from "../lib/statements.js";
-import { count, listed, plain } from "../lib/text.js";
+import { beginning, count, listed, plain } from "../lib/text.js";
 import { isPending, Proposal, State, withLapse } from "./proposal.js";
 
 const PAGE = 20; // entries of a list that are shown initially
@@ -45,9 +45,10 @@ async function proposals(limit, signal, world) {
 const Proposals = ({ all }) => html`<ul class="proposals">${all.map((p) => html`<li key=${p.id} class=${isPending(p) ? "pending" : null}>
   <a href="#/changes/${p.id}">Proposal ${p.id}</a>
   <span class="soft">by ${plain(p.org)}${p.role && html`, for ${plain(p.role)}`}</span>
-  <span><${State} proposal=${p} />${p.state === "open" && (p.missing ? html`, waiting for ${plain(listed(p.missing))}` : `, ${p.yes} of ${p.needed} votes`)}
+  <span><${State} proposal=${p} />${p.state === "open" && (!p.missing ? `, ${p.yes} of ${p.needed} votes`
+    : p.missing.length ? html`, waiting for ${plain(listed(p.missing))}` : ", with a vote against")}
     ${p.state === "approved" && `, next run ${p.ends_at}`}${isPending(p) && recurrence(p.text) && html`, every ${plain(recurrence(p.text))}`}</span>
-  <code>${plain(p.text.slice(0, EXCERPT).replace(/[\t\n\r ]+/g, " "))}${p.text.length > EXCERPT && "…"}</code></li>`)}</ul>`;
+  <code>${plain(beginning(p.text, EXCERPT).replace(/[\t\n\r ]+/g, " "))}${p.text.length > EXCERPT && "…"}</code></li>`)}</ul>`;
 
 const definitions = (limit, signal) => recordsIfAny(`SELECT ${COLUMNS} FROM weir_definitions WHERE change <> 'existing'
   ORDER BY height DESC, object DESC, step DESC LIMIT ${limit}`, signal);
