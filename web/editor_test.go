@@ -29,6 +29,7 @@ func TestEditorInBrowser(t *testing.T) {
 	c.open("ask", 390, 700)
 	c.keyboard(keyFile(t, keys["weir"], false))
 	c.results()
+	c.parts()
 	c.failures()
 	c.removedRows()
 	c.values()
@@ -116,6 +117,22 @@ func (c *console) results() {
 	c.has(".signing table", "total42")
 	c.sign(`INSERT INTO weir.Readings VALUES (7), (8), (length('$$')) -- a stream`, false)
 	c.Shows("Committed in block")
+}
+
+// parts runs a script of writes and queries.
+func (c *console) parts() {
+	c.enter(`SELECT 40 + count(*) FROM stock; INSERT INTO stock VALUES (5);
+		INSERT INTO stock VALUES (6); SELECT 50 + count(*) FROM stock`)
+	c.has("td", "42")
+	c.press("2. INSERT")
+	c.Shows("2 statements")
+	c.press("Sign and run")
+	c.Shows("Committed in block")
+	c.press("3. SELECT")
+	c.has("td", "54")
+	c.shoot("parts")
+	c.enter("BEGIN; DELETE FROM stock; TABLE stock; ROLLBACK")
+	c.Shows("cannot run a query inside a transaction")
 }
 
 func (c *console) failures() {

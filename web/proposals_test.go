@@ -1,12 +1,14 @@
 package web_test
 
 import (
+	"errors"
 	"fmt"
 	"testing"
 	"time"
 
 	"weir/app/auth"
 	"weir/internal/longtest"
+	"weir/node/nodetest"
 )
 
 // TestProposalsInBrowser follows proposals through each of their ends.
@@ -18,8 +20,7 @@ func TestProposalsInBrowser(t *testing.T) {
 	c.previewsFirst(keyFile(t, keys["weir"], false))
 	c.lapses()
 	c.closesPeriods()
-	c.expires()
-	c.fails()
+	c.passesTime()
 	c.revokes()
 	for _, fault := range c.Faults() {
 		t.Error(fault)
@@ -102,33 +103,32 @@ func (c *console) closesPeriods() {
 	c.has(".terms", "and then every 1 month", "Next run")
 }
 
-// expires lets the time of a script pass before it has its votes.
-func (c *console) expires() {
-	for wait := 2 * time.Second; ; wait *= 2 { // its time must not pass before it is in a block
-		err := c.try("weir", fmt.Sprintf(`CALL propose($$CREATE TABLE late (n int)$$,
-			role => 'clearing', at => '%s')`, time.Now().Add(wait).Format(time.RFC3339)))
-		if err == nil {
+// passesTime schedules three scripts that insert one key, and approves two of them.
+func (c *console) passesTime() {
+	c.as("weir", "CALL propose('CREATE TABLE once (n bigint PRIMARY KEY)', role => 'clearing')")
+	c.as("beta", "CALL vote(10, true)")
+	schedule := func(at time.Time, approve bool) error {
+		err := c.try("weir", fmt.Sprintf("CALL propose('INSERT INTO once VALUES (%d)', "+
+			"role => 'clearing', at => '%s')", at.Unix(), at.Format(time.RFC3339)))
+		if err != nil || !approve {
+			return err
+		}
+		id := nodetest.AnswerOrState(c.T, c.conn, "SELECT max(id) FROM weir_proposals")
+		return c.try("beta", "CALL vote("+id+", true)")
+	}
+	for wait := 3 * time.Second; ; wait *= 2 { // the time must not pass before all are in blocks
+		at := time.Now().Add(wait)
+		if err := errors.Join(schedule(at, false), schedule(at, true), schedule(at, true)); err == nil {
 			break
 		} else if wait > time.Minute {
 			c.T.Fatal(err)
 		}
 	}
-	c.open("changes/10", 390, 800)
+	c.open("changes", 390, 800)
+	c.has(".proposals li", "expired", "failed: duplicate key (23505)", "open, with a vote against")
+	c.open("changes/11", 390, 800)
 	c.has("h1", "expired")
 	c.lacks("Approve")
-}
-
-// fails approves two scripts that insert the same key.
-func (c *console) fails() {
-	c.as("weir", "CALL propose('CREATE TABLE once (n int PRIMARY KEY)', role => 'clearing')")
-	c.as("beta", "CALL vote(11, true)")
-	for range 2 {
-		c.as("weir", "CALL propose('INSERT INTO once VALUES (1)', role => 'clearing')")
-	}
-	c.as("beta", "CALL vote(12, true)")
-	c.as("beta", "CALL vote(13, true)")
-	c.open("changes", 390, 800)
-	c.has(".proposals li", "failed: duplicate key (23505)", "open, with a vote against")
 }
 
 // Before protocol version 5, the state of a proposal does not show at once that it has lapsed.

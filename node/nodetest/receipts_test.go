@@ -1,11 +1,13 @@
 package nodetest_test
 
 import (
+	"errors"
 	"slices"
 	"testing"
 
 	"weir/app/auth"
 	"weir/client"
+	"weir/client/api"
 	"weir/node/authn"
 	"weir/node/nodetest"
 )
@@ -40,11 +42,12 @@ func TestReceiptsOfStatements(t *testing.T) {
 		token, _, err := authn.CreateToken(n.Home, authn.Token{Role: role})
 		check(err)
 		check(web.Authorize(token))
-		r, err = signer.ExecAll(t.Context(), []string{
+		_, err = signer.ExecAll(t.Context(), []string{
 			"DELETE FROM secrets WHERE id = 1", "INSERT INTO secrets SELECT max(id) FROM secrets",
 		})
-		if r == nil || r.SQLState != "23505" || r.Operation != 2 || r.Detail != detail {
-			t.Errorf("%s gets %+v, %v", role, r, err)
+		e, _ := errors.AsType[*api.Error](err)
+		if e == nil || e.SQLState != "23505" || e.Detail != detail {
+			t.Errorf("%s gets %#v", role, err)
 		}
 	}
 }

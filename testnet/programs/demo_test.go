@@ -103,3 +103,30 @@ func checkSearchPath(t *testing.T, url string) {
 		}
 	}
 }
+
+// The members of a kept demo can go on to propose and vote.
+func TestKeptDemoHasAdminKeys(t *testing.T) {
+	longtest.Require(t, "builds weir and runs a network of processes")
+	binary, err := weirBinary()
+	if err != nil {
+		t.Fatal(err)
+	}
+	ports, err := testnet.FreePortsFrom(8_200, 3)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("TMPDIR", t.TempDir())
+	weir := func(args ...string) string {
+		t.Helper()
+		out, err := exec.Command(binary, args...).CombinedOutput()
+		if err != nil {
+			t.Fatalf("weir %v: %v\n%s", args, err, out)
+		}
+		return string(out)
+	}
+	out := weir("demo", "charging", "--keep-running", "--base-port", strconv.Itoa(ports.PG))
+	found := regexp.MustCompile(`--home (\S+) --node (\S+)`).FindStringSubmatch(out)
+	t.Cleanup(func() { weir("testnet", "down", "--dir", found[1], "--remove") })
+	weir("sql", "--home", found[1], "--node", found[2], "--key", "supplier", "--role", "supplier",
+		"-c", "CALL propose('CREATE TABLE notes (n int)', role => 'clearing')")
+}

@@ -2,7 +2,7 @@
 
 const START = [/--[^\n\r]*/, /\/\*/, /[eE]?'/, /"[^"]*"?/, /`[^`"]*`/, /\$(?:[A-Za-z_\x80-\uffff][\w\x80-\uffff]*)?\$/,
   /[A-Za-z_\x80-\uffff][\w$\x80-\uffff]*/, /\S/].map((part) => part.source).join("|");
-const WRITE = /^(insert|update|delete|merge|truncate|erase|create|alter|drop|comment|grant|revoke|reassign|refresh|call|begin|start|commit|end)\b/;
+const WRITE = /^(insert|update|delete|merge|truncate|erase|create|alter|drop|comment|grant|revoke|reassign|refresh|call|do|begin|start|commit|end)\b/;
 
 /** Returns the end of a block comment, which may contain others, or Infinity if it is not closed. */
 function commentEnd(sql, from) {
@@ -65,7 +65,24 @@ function split(sql) {
 /** Whether all statements of a script write. A single one that begins with WITH counts as a query, since only a node can tell. */
 export function writes(sql) {
   const all = split(sql).map(({ words }) => words);
-  return all.length > 0 && all.every((words) => WRITE.test(words) || (all.length > 1 && words.startsWith("with ")));
+  return all.length > 0 && all.every((words) => WRITE.test(words) || (all.length > 1 && /^with .* (insert|update|delete|merge) /s.test(words)));
+}
+
+/**
+ * Divides a script that has queries into the parts that run separately: each query, and the writes between them.
+ * @type {(sql: string) => string[]}
+ */
+export function parts(sql) {
+  const all = split(sql), out = [];
+  if (all.length < 2 || writes(sql)) return [sql];
+  if (all.some(({ words }) => /^(begin|start) ?/.test(words))) {
+    throw Object.assign(new Error("The console cannot run a query inside a transaction."), { hint: "Use weir sql or psql." });
+  }
+  for (const [i, { text, words }] of all.entries()) {
+    if (i > 0 && WRITE.test(words) && WRITE.test(all[i - 1].words)) out[out.length - 1] += `\n;\n${text}`;
+    else out.push(text);
+  }
+  return out;
 }
 
 const LOSES = /^(update|delete|merge|truncate|erase|drop|reassign|call|do) |^(with|insert) .* (update|delete) |^alter .* (drop|type|owner) /s;
