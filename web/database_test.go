@@ -57,11 +57,11 @@ func TestPrivateDatabaseInBrowser(t *testing.T) {
 	c.Shows("Verified in this page", "Only the nodes of weir can read it.")
 
 	c.open("ask", 1280, 800)
-	c.enter("UPDATE notes SET n = 2")
+	c.enter("UPDATE notes SET n = 2 RETURNING t")
 	c.Choose(".keyfile input", keyFile(t, key, false))
 	c.press("Sign and run as weir")
 	c.press("Yes, sign")
-	c.Shows("Committed in block")
+	c.has(".signing td", "in ab")
 	c.enter("SELECT t || n FROM ab.public.notes")
 	c.has("td", "in ab2")
 	c.press("Prove it")

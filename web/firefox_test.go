@@ -5,9 +5,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
-	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -68,22 +68,7 @@ func TestInFirefox(t *testing.T) {
 	server := httptest.NewServer(mux)
 	t.Cleanup(server.Close)
 
-	// Whatever Firefox asks of other hosts ends at a proxy that refuses it.
-	refuser := httptest.NewServer(http.NotFoundHandler())
-	t.Cleanup(refuser.Close)
-	at, err := url.Parse(refuser.URL)
-	check(err)
-	profile, settings := t.TempDir(), `user_pref("network.proxy.type", 1);`
-	for _, scheme := range []string{"http", "ssl"} {
-		settings += fmt.Sprintf("\nuser_pref(\"network.proxy.%s\", %q);"+
-			"\nuser_pref(\"network.proxy.%[1]s_port\", %[3]s);", scheme, at.Hostname(), at.Port())
-	}
-	check(os.WriteFile(filepath.Join(profile, "user.js"), []byte(settings), 0o600))
-	cmd := exec.CommandContext(t.Context(), firefox, "--headless", "--profile", profile, server.URL)
-	cmd.Env, cmd.Stderr = append(os.Environ(), "HOME="+profile), io.Discard
-	cmd.WaitDelay = time.Minute // its children keep the pipe, and write to the profile, until they end
-	check(cmd.Start())
-	t.Cleanup(func() { _ = cmd.Wait() })
+	startFirefox(t, firefox, server.URL)
 	select {
 	case got := <-report:
 		if got != "ok" {
@@ -92,4 +77,27 @@ func TestInFirefox(t *testing.T) {
 	case <-time.After(10 * time.Minute):
 		t.Error("the page has not reported")
 	}
+}
+
+// startFirefox shows an address until the test ends.
+func startFirefox(t *testing.T, firefox, address string) {
+	// Whatever Firefox asks of other hosts ends at a proxy that refuses it.
+	refuser := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(refuser.Close)
+	host, port, _ := net.SplitHostPort(refuser.Listener.Addr().String())
+	profile, settings := t.TempDir(), `user_pref("network.proxy.type", 1);`
+	for _, scheme := range []string{"http", "ssl"} {
+		settings += fmt.Sprintf("\nuser_pref(\"network.proxy.%s\", %q);"+
+			"\nuser_pref(\"network.proxy.%[1]s_port\", %[3]s);", scheme, host, port)
+	}
+	if err := os.WriteFile(filepath.Join(profile, "user.js"), []byte(settings), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.CommandContext(t.Context(), firefox, "--headless", "--profile", profile, address)
+	cmd.Env, cmd.Stderr = append(os.Environ(), "HOME="+profile), io.Discard
+	cmd.WaitDelay = time.Minute // its children keep the pipe, and write to the profile, until they end
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = cmd.Wait() })
 }

@@ -15,7 +15,8 @@ import (
 func TestProposalsInBrowser(t *testing.T) {
 	longtest.Require(t, "drives a browser")
 	n, keys := startJointBills(t)
-	c := openConsole(t, n, "INSERT INTO weir.sessions SELECT 'd' || n, n FROM generate_series(1, 50) n")
+	c := openConsole(t, n,
+		"INSERT INTO weir.sessions SELECT 'd' || n, n FROM generate_series(1, 50) n")
 	c.keys = keys
 	c.previewsFirst(keyFile(t, keys["weir"], false))
 	c.lapses()

@@ -25,7 +25,8 @@ func TestValidatorsAndLightNodeInBrowser(t *testing.T) {
 	}
 	dir := t.TempDir()
 	weir := filepath.Join(dir, "weir")
-	if out, err := exec.Command("go", "build", "-o", weir, "weir/cmd/weir").CombinedOutput(); err != nil {
+	build := exec.Command("go", "build", "-ldflags=-s -w", "-o", weir, "weir/cmd/weir")
+	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	ports, err := testnet.FreePortsFrom(16_600, 4)
