@@ -54,12 +54,13 @@ func (b *backend) seesBlocks(ctx context.Context) bool {
 	return err == nil && m.Org == c.Role
 }
 
-// detailOf returns the detail of a rejected transaction. It can quote rows, and the caller may be a
-// relay rather than the signer.
+// detailOf returns the detail of a rejected transaction. It can contain rows, and the caller may be
+// a relay rather than the signer.
 func (b *backend) detailOf(ctx context.Context, rej *tx.Reject) string {
 	if rej.Example != nil && readsAll(ctx, b.newest())([]uint32{rej.Example.Relation}) {
 		return rej.Example.Detail
-	} else if rej.Context != "" || rej.Detail != "" && b.seesBlocks(ctx) {
+	}
+	if rej.Context != "" || rej.Detail != "" && b.seesBlocks(ctx) {
 		return rej.Detail
 	}
 	return ""

@@ -102,7 +102,7 @@ func (s *Snapshot) MissingPrivilege(view *catalog.Relation) string {
 	if rej == nil {
 		return ""
 	}
-	return txt.Sprintf("role %q is refused an input: %s. %s", view.Owner, rej.Message, rej.Hint)
+	return txt.Sprintf("role %q cannot read an input: %s. %s", view.Owner, rej.Message, rej.Hint)
 }
 
 func (s *Snapshot) readers() *sysunits.Readers {

@@ -103,12 +103,13 @@ type Receipt struct {
 	Message  string `json:"message,omitempty"`
 	Hint     string `json:"hint,omitempty"`
 	Expected uint64 `json:"expected,omitempty"` // as in Error
-	// Context is set for an error in a routine. Any other has a Detail only for who may read it.
+	// Context is set for an error in a routine or a trigger. Other errors have a Detail only if the
+	// client may read it.
 	Detail  string `json:"detail,omitempty"`
 	Context string `json:"context,omitempty"`
 	// Operation is the one that was rejected, from 1, if there are several and that is known.
 	Operation int `json:"operation,omitempty"`
-	// Counts has the rows that each statement has changed. It is not repeated for a resend.
+	// Counts has the number of rows that each statement has changed. A resend omits it.
 	Counts []int64 `json:"counts,omitempty"`
 	// Resend says that the rows were in already and this is their original receipt.
 	Resend bool `json:"resend,omitempty"`

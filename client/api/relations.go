@@ -46,7 +46,7 @@ type RelationInfo struct {
 	Private bool `json:"private,omitempty"`
 	// Rows is nil while the node is still counting.
 	Rows *uint64 `json:"rows,omitempty"`
-	// Approximate is set if a stream may have more Rows, because one was removed in several ways.
+	// Approximate is set if Rows is a lower bound: a removed row may have been subtracted twice.
 	Approximate bool `json:"approximate,omitempty"`
 	// Next is the offset of the next row of a stream.
 	Next uint64 `json:"next,omitempty"`

@@ -113,7 +113,8 @@ func (p *previewer) previewProposal(ctx context.Context, r *api.PreviewRequest) 
 	s := b.Members()
 	sc, uses, lapsed := s.Script(r.Proposal), s.Joint().Load(r.Proposal), s.CheckNotLapsed(r.Proposal)
 	_, open := auth.LoadProposals(s.Auth)
-	if lapsed == nil && sc != nil && slices.Contains(open, r.Proposal) { // its state can lag
+	// The state of a proposal can lag behind its lapse. Without UsesOnly, the trial checks that.
+	if r.UsesOnly && lapsed == nil && slices.Contains(open, r.Proposal) {
 		unwritten := func(uint32) bool { return false }
 		lapsed = joint.Lapsed(r.Proposal, s.Joint().Outdated(p.today.Catalog, r.Proposal, unwritten))
 	}

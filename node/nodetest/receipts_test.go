@@ -12,7 +12,7 @@ import (
 	"weir/node/nodetest"
 )
 
-// A receipt quotes a row only to a caller who may read it, whoever has signed.
+// An error's detail contains a row only if the HTTP client may read it, regardless of the signer.
 func TestReceiptsOfStatements(t *testing.T) {
 	check := func(err error) {
 		t.Helper()

@@ -168,7 +168,7 @@ async function look(world) {
 
 const forbidden = new Set();
 
-/** Fetches what every page shows about proposals and databases. What this node cannot tell stays as it is. */
+/** Fetches what every page shows about proposals and databases. After an error, the previous values stay. */
 async function survey(world) {
   const ask = (sql, json) => !forbidden.has(sql) && records(sql, AbortSignal.timeout(SURVEY), json).catch((error) => {
     if (error.sqlstate?.startsWith("42")) forbidden.add(sql); // each refusal would enter the node's audit log

@@ -62,10 +62,13 @@ function split(sql) {
   return out;
 }
 
+/** @type {(statement: {words: string}) => boolean} */
+const isWrite = ({ words }) => WRITE.test(words) || /^with .* (insert|update|delete|merge) /s.test(words);
+
 /** Whether all statements of a script write. A single one that begins with WITH counts as a query, since only a node can tell. */
 export function writes(sql) {
-  const all = split(sql).map(({ words }) => words);
-  return all.length > 0 && all.every((words) => WRITE.test(words) || (all.length > 1 && /^with .* (insert|update|delete|merge) /s.test(words)));
+  const all = split(sql);
+  return all.length === 1 ? WRITE.test(all[0].words) : all.length > 0 && all.every(isWrite);
 }
 
 /**
@@ -75,12 +78,12 @@ export function writes(sql) {
 export function parts(sql) {
   const all = split(sql), out = [];
   if (all.length < 2 || writes(sql)) return [sql];
-  if (all.some(({ words }) => /^(begin|start) ?/.test(words))) {
-    throw Object.assign(new Error("The console cannot run a query inside a transaction."), { hint: "Use weir sql or psql." });
+  if (all.some(({ words }) => /^(begin|start|set|reset)\b/.test(words))) { // its effect would not reach the later parts
+    throw Object.assign(new Error("The console cannot run a query inside a transaction, or a script with SET."), { hint: "Use weir sql or psql." });
   }
-  for (const [i, { text, words }] of all.entries()) {
-    if (i > 0 && WRITE.test(words) && WRITE.test(all[i - 1].words)) out[out.length - 1] += `\n;\n${text}`;
-    else out.push(text);
+  for (const [i, statement] of all.entries()) {
+    if (i > 0 && isWrite(statement) && isWrite(all[i - 1])) out[out.length - 1] += `\n;\n${statement.text}`;
+    else out.push(statement.text);
   }
   return out;
 }
@@ -122,12 +125,12 @@ export function proposed(sql) {
 }
 
 /**
- * Returns the interval at which a script recurs, as it is written there.
+ * Returns the interval at which a script recurs, as it is written there. An excerpt that ends within it has none.
  * @type {(script: string) => string | undefined}
  */
 export function recurrence(script) {
   const first = split(script).find(({ words }) => !words.startsWith("set "));
-  return first?.words.startsWith("call repeat_every (") ? first.tokens.slice(3, -1).map((token) => stringOf(token) ?? token).join(" ") : undefined;
+  return /^call repeat_every \( .* \)$/s.test(first?.words) ? first.tokens.slice(3, -1).map((token) => stringOf(token) ?? token).join(" ") : undefined;
 }
 
 /** Begins a statement whose rows the block records. */

@@ -4,7 +4,7 @@ import { edits } from "../lib/diff.js";
 import { offers } from "../lib/editor.js";
 import { vertices } from "../lib/flow.js";
 import { difference } from "../lib/preview.js";
-import { irreversible, transaction, writes } from "../lib/statements.js";
+import { irreversible, parts, recurrence, transaction, writes } from "../lib/statements.js";
 
 // A semicolon ends a statement only outside strings, names and comments.
 for (const statement of ["CALL f($x$ a; $$; $x$)", String.raw`CALL f(E'\';', ''';')`, 'DROP TABLE "a;b"', "CALL /* ; /* ; */ ; */ f()",
@@ -14,6 +14,9 @@ for (const statement of ["CALL f($x$ a; $$; $x$)", String.raw`CALL f(E'\';', '''
 assert.deepEqual(["/**/ drop table t", "TABLE t", "DROP TABLE t; TABLE u", "-- drop"].map(writes), [true, false, false, false]);
 assert.deepEqual(["/**/ DELETE FROM t", "ALTER TABLE t DROP c", "CALL f()", "CALL propose('DROP TABLE t')", "INSERT INTO t VALUES ('delete')"]
   .map(irreversible), [true, true, true, false, false]);
+assert.equal(parts("DELETE FROM t; WITH x AS (SELECT 1) INSERT INTO t TABLE x; TABLE t").length, 2);
+assert.throws(() => parts("SET search_path = s; DELETE FROM t"), /SET/);
+assert.deepEqual(["CALL repeat_every('1 month'); CALL f()", "CALL repeat_every('1 mon"].map(recurrence), ["1 month", undefined]);
 assert.throws(() => transaction("CALL f(); ALTER ROLE a PASSWORD 'b'"), /not signed/);
 assert.throws(() => transaction("CREATE TABLE t (n int) WITH ('connector' = 'kafka')"), /not signed/);
 
