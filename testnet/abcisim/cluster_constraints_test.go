@@ -76,6 +76,16 @@ func sameKey(a, b []value.Datum) bool {
 	})
 }
 
+// conflict reports whether a constraint refuses two keys together. ranged is the position of the
+// range that an exclusion compares with &&, or -1. An empty range overlaps nothing, not even itself.
+func conflict(a, b []value.Datum, ranged int) bool {
+	if ranged < 0 {
+		return sameKey(a, b)
+	}
+	return sameKey(a[:ranged], b[:ranged]) && sameKey(a[ranged+1:], b[ranged+1:]) &&
+		len(value.IntersectRanges(value.Ranges(a[ranged]), value.Ranges(b[ranged]))) > 0
+}
+
 func checkUniques(t *seenRelation) error {
 	for _, u := range t.def.Uniques {
 		if u.AllowsDuplicates { // an ordinary index on expressions
@@ -91,7 +101,9 @@ func checkUniques(t *seenRelation) error {
 				!u.NullsNotDistinct && slices.ContainsFunc(key, value.Datum.IsNull) {
 				continue
 			}
-			if slices.ContainsFunc(keys, func(other []value.Datum) bool { return sameKey(key, other) }) {
+			if slices.ContainsFunc(keys, func(other []value.Datum) bool {
+				return conflict(key, other, u.Exclusion.Overlap-1)
+			}) {
 				return fmt.Errorf("%s violates %s", printRow(row), u.Name)
 			}
 			keys = append(keys, key)
