@@ -14,7 +14,10 @@ import (
 // A cell consists of a format byte, the ID of its key, a nonce, and the ciphertext with its
 // authentication tag.
 const (
-	format    = 0xe1
+	format = 0xe2
+	// legacyFormat is that of releases up to 0.3.0, in which a column has several possible numbers.
+	legacyFormat = 0xe1
+
 	nonceSize = chacha20poly1305.NonceSizeX
 	headSize  = 1 + len(KeyID{}) + nonceSize
 	// Overhead is the size of a cell in bytes, excluding the padded value.
@@ -40,7 +43,7 @@ func (k *Key) SealColumn(loc Location, col *value.Vec) (*value.Vec, error) {
 
 func (k *Key) seal(loc Location, col *value.Vec, nonces []byte) (*value.Vec, error) {
 	out := value.NewVec(value.Of(value.Bytea), col.Len())
-	additionalData, cols := loc.bytes(), []*value.Vec{col}
+	additionalData, cols := loc.bytes(format), []*value.Vec{col}
 	var plain []byte
 	for i := range col.Len() {
 		plain = appendPlain(plain[:0], cols, i)
@@ -60,7 +63,8 @@ func (k *Key) seal(loc Location, col *value.Vec, nonces []byte) (*value.Vec, err
 
 // keyIn returns the ID of the key that sealed a cell.
 func keyIn(cell []byte) (id KeyID, err error) {
-	if len(cell) < Overhead+padTo || len(cell) > MaxCell || cell[0] != format {
+	if len(cell) < Overhead+padTo || len(cell) > MaxCell ||
+		cell[0] != format && cell[0] != legacyFormat {
 		return id, errNoCell
 	}
 	return KeyID(cell[1:]), nil
@@ -68,25 +72,28 @@ func keyIn(cell []byte) (id KeyID, err error) {
 
 // reader decrypts the cells of one column.
 type reader struct {
-	additionalData []byte
-	alternatives   [][]byte // tried if additionalData fails
+	additionalData map[byte][][]byte // what a cell of each format may be bound to
 	plain          []byte
 	one            []*value.Vec // the value that was opened last
 }
 
+func newReader(loc Location) *reader {
+	return &reader{additionalData: map[byte][][]byte{
+		format: {loc.bytes(format)}, legacyFormat: loc.legacyBytes(),
+	}}
+}
+
 // open decrypts a cell with its key, and leaves the value in r.one.
 func (r *reader) open(k *Key, cell []byte) (err error) {
-	nonce := cell[headSize-nonceSize : headSize]
-	r.plain, err = k.aead.Open(r.plain[:0], nonce, cell[headSize:], r.additionalData)
-	for i := 0; err != nil && i < len(r.alternatives); i++ {
-		// The one that fits stays in front, since the next cell probably has the same writer.
-		r.additionalData, r.alternatives[i] = r.alternatives[i], r.additionalData
-		r.plain, err = k.aead.Open(r.plain[:0], nonce, cell[headSize:], r.additionalData)
+	nonce, candidates := cell[headSize-nonceSize:headSize], r.additionalData[cell[0]]
+	for i, data := range candidates {
+		if r.plain, err = k.aead.Open(r.plain[:0], nonce, cell[headSize:], data); err == nil {
+			// The one that fits moves to the front, since the next cell probably has the same writer.
+			candidates[0], candidates[i] = data, candidates[0]
+			return r.read()
+		}
 	}
-	if err != nil {
-		return errAltered
-	}
-	return r.read()
+	return errAltered
 }
 
 // read decodes the plaintext.

@@ -21,7 +21,7 @@ func openOne(k *Key, p Location, cell []byte) (*value.Vec, error) {
 	if id, err := keyIn(cell); err != nil || id != k.id {
 		return nil, errNoCell
 	}
-	r := reader{additionalData: p.bytes()}
+	r := newReader(p)
 	if err := r.open(k, cell); err != nil {
 		return nil, err
 	}
@@ -235,17 +235,26 @@ func FuzzPlain(f *testing.F) {
 	})
 }
 
-func TestCellsOfOlderWritersOpenAfterDropColumn(t *testing.T) {
-	key, loc := NewKey(), Location{Column: 3, HiddenBefore: 2}
-	r := reader{additionalData: loc.bytes(), alternatives: loc.alternatives()}
-	for column, want := range []bool{false, true, true, true, false} {
-		cells, err := key.SealColumn(Location{Column: uint16(column)},
-			value.FromDatums(value.Of(value.Text), value.NewText("x")))
+func TestCellsAfterDropColumn(t *testing.T) {
+	key, r := NewKey(), newReader(Location{Column: 3, HiddenBefore: 2})
+	for column, legacyOpens := range []bool{false, true, true, true, false} {
+		loc := Location{Column: uint16(column)}
+		col := value.FromDatums(value.Of(value.Text), value.NewText("x"))
+		cells, err := key.SealColumn(loc, col)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := r.open(key, cells.Text(0)); (err == nil) != want {
+		cell := cells.Text(0)
+		if err := r.open(key, cell); (err == nil) != (column == 3) {
 			t.Errorf("sealed for column %d: %v", column, err)
+		}
+		if cell[0] = legacyFormat; r.open(key, cell) == nil {
+			t.Errorf("a relabelled cell of column %d opens", column)
+		}
+		cell = key.aead.Seal(cell[:headSize], cell[headSize-nonceSize:headSize],
+			appendPlain(nil, []*value.Vec{col}, 0), loc.bytes(legacyFormat))
+		if err := r.open(key, cell); (err == nil) != legacyOpens {
+			t.Errorf("sealed for column %d by an older writer: %v", column, err)
 		}
 	}
 }

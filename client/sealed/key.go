@@ -54,23 +54,28 @@ type Location struct {
 	Genesis  [sha256.Size]byte // hash of the network's genesis file
 	Relation uint32            // relation ID
 	Column   uint16            // zero-based index in the relation, counting dropped columns
-	// HiddenBefore is the number of dropped or hidden columns before this one. Older writers did not
-	// count them, so an Opener also accepts cells whose index is lower by up to this number.
+	// HiddenBefore is the number of dropped or hidden columns before this one. Some writers of
+	// legacyFormat did not count them, so the index in such a cell may be lower by up to this number.
 	HiddenBefore uint16
 }
 
-// alternatives returns the additional authenticated data that older writers may have used.
-func (p Location) alternatives() (out [][]byte) {
+// legacyBytes returns the additional authenticated data that a cell of legacyFormat may have.
+func (p Location) legacyBytes() [][]byte {
+	out := [][]byte{p.bytes(legacyFormat)}
 	for range min(p.HiddenBefore, p.Column) {
 		p.Column--
-		out = append(out, p.bytes())
+		out = append(out, p.bytes(legacyFormat))
 	}
 	return out
 }
 
-// bytes returns the additional authenticated data for a cell at this location.
-func (p Location) bytes() []byte {
+// bytes returns the additional authenticated data for a cell at this location. It differs between
+// the formats, so that a cell cannot be relabelled as one of legacyFormat.
+func (p Location) bytes(cellFormat byte) []byte {
 	b := append([]byte(domain), p.Genesis[:]...)
 	b = binary.BigEndian.AppendUint32(b, p.Relation)
-	return binary.BigEndian.AppendUint16(b, p.Column)
+	if b = binary.BigEndian.AppendUint16(b, p.Column); cellFormat != legacyFormat {
+		b = append(b, cellFormat)
+	}
+	return b
 }

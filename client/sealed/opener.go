@@ -102,7 +102,7 @@ func (o *Opener) each(
 	if err != nil {
 		return err
 	}
-	r := &reader{additionalData: loc.bytes(), alternatives: loc.alternatives()}
+	r := newReader(loc)
 	for i := range cells.Len() {
 		if cells.IsNull(i) {
 			if !to(nil, nil) {

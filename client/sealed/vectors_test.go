@@ -25,7 +25,8 @@ type vectors struct {
 	KeyID    string  `json:"key_id"`
 	Identity string  `json:"identity"`
 	Envelope string  `json:"envelope"` // for the identity; randomised, so it differs on each run
-	Cells    []entry `json:"cells"`
+	Legacy   []entry `json:"cells"`    // written by release 0.3.0
+	Cells    []entry `json:"cells_e2"`
 }
 
 // entry is a cell. Values are in PostgreSQL's text format, with null for NULL.
@@ -58,7 +59,15 @@ func TestVectors(t *testing.T) {
 	}
 	var kept vectors
 	if json.Unmarshal(old, &kept) == nil {
-		want.Identity, want.Envelope = kept.Identity, kept.Envelope
+		want.Identity, want.Envelope, want.Legacy = kept.Identity, kept.Envelope, kept.Legacy
+	}
+	for _, e := range want.Legacy {
+		cell, _ := hex.DecodeString(e.Cell)
+		loc := Location{Genesis: here.Genesis, Relation: e.Relation, Column: e.Column}
+		col, err := openOne(key, loc, cell)
+		if err != nil || hex.EncodeToString(appendPlain(nil, []*value.Vec{col}, 0)) != e.Plain {
+			t.Errorf("the cell %s does not open: %v", e.Cell, err)
+		}
 	}
 	if want.Identity == "" {
 		id := identity(t)

@@ -75,7 +75,7 @@ func TestSealedColumns(t *testing.T) {
 			t.Helper()
 			weir(want, append([]string{"sql", "-c", query}, more...)...)
 		}
-		read("m1    | 12.50 | \\xe1", "--open", "bills.price", "--identity", alice)
+		read("m1    | 12.50 | \\xe2", "--open", "bills.price", "--identity", alice)
 		read("8.25 | later", "--open", "bills.price", "--open", "bills.note=text", "--identity", alice)
 		read("3 values of price are shown as NULL; the first because it is sealed for other readers",
 			"--open", "bills.price", "--identity", bob)
