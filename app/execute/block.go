@@ -82,6 +82,7 @@ type blockState struct {
 	changes     map[uint32]int    // net row changes per view, for statistics
 	inputRows   map[uint32]uint64 // see InputRows
 	panics      []tx.Panic
+	scheduled   []tx.OpResult // see tx.Committed.Scheduled
 	cachedEdges catalogEdges // see edges
 	writeCounts map[uint32]tx.WriteCounts
 }
@@ -163,6 +164,7 @@ func (b *Block) Summary() *tx.Committed {
 		Changes: b.changes, ViewWork: b.costs, Panics: b.panics, Writes: b.writeCounts,
 		Idle:   !b.changed && len(b.results) == 0 && b.fillRows == b.fillLeft,
 		TxWork: b.txWork, Budgeted: b.budgeted, FillRows: uint64(b.fillRows - b.fillLeft),
+		Scheduled: b.scheduled,
 	}
 }
 

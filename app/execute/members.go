@@ -151,7 +151,11 @@ func (b *blockExecutor) runProposal(
 		b.s.Undo(m)
 		return rej
 	}
-	b.applyAll([]effect{e})
+	for _, res := range b.applyAll([]effect{e}) {
+		if len(res.Nested) > 0 {
+			b.scheduled = append(b.scheduled, res)
+		}
+	}
 	b.s.Begin()
 	return nil
 }

@@ -28,6 +28,8 @@ type Committed struct {
 	Idle bool
 	// Writes counts the rows that the block has written, by table.
 	Writes map[uint32]WriteCounts
+	// Scheduled has a result for each script with side effects that ran outside the transactions.
+	Scheduled []OpResult
 }
 
 // WriteCounts is the number of rows that have been written to a relation, for statistics.

@@ -43,6 +43,9 @@ func (c *Channels) Committed(b *tx.Committed) {
 			c.deliver(one)
 		}
 	}
+	for script := range slices.Chunk(b.Scheduled, 1) {
+		c.deliver(script)
+	}
 }
 
 // deliver delivers the notifications of one transaction. Duplicates are delivered once.
