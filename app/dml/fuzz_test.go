@@ -7,6 +7,7 @@ import (
 	"weir/app/table"
 	"weir/app/writeset"
 	"weir/internal/fuzztest"
+	"weir/ledger"
 	"weir/stream/catalog"
 	"weir/stream/value"
 )
@@ -22,6 +23,10 @@ func FuzzState(f *testing.F) {
 	job := parts
 	job.Signer = auth.Key{1}
 	job.Job = &Job{kind: jobPatch, inputs: []uint32{7, 9}, cursor: []byte{2}, began: -1, end: 500}
+	staged := job
+	staged.Job = &Job{kind: jobStaged, staged: &stagedJob{
+		tables: []stagedTable{{id: 7, changed: 3, merge: 1}}, patched: []ledger.Unit{{1}}, affected: 3,
+	}}
 
 	fuzztest.Stored(f, func(b []byte) ([]byte, bool) {
 		switch kind, b := b[len(b)-1], b[:len(b)-1]; {
@@ -34,6 +39,7 @@ func FuzzState(f *testing.F) {
 		}
 		return nil, false
 	}, append(parts.append(nil), load), append(job.append(nil), load),
+		append(staged.append(nil), load),
 		append(writeset.Counter{Last: -5, Called: true, Epoch: 2}.Encode(), counter),
 		append((&table.Maintenance{Due: 1, Next: 3, Cursor: []byte{4}}).Encode(), maintenance))
 }
