@@ -151,13 +151,13 @@ func (c *fieldNode) eval(r *run, sel []int32, n int) fn.Operand {
 
 func evalRowForm(e *Row, row []value.Datum, env fn.Env) (value.Datum, *value.Error) {
 	env.Meter.Calls(int64(len(e.Args)))
-	fields := make([]value.Datum, len(e.Args))
-	for i, a := range e.Args {
+	fields := make([]value.Datum, 0, 8) // on the stack, for most records
+	for _, a := range e.Args {
 		d, err := EvalRow(a, row, env)
 		if err != nil {
 			return value.NullDatum, err
 		}
-		fields[i] = d
+		fields = append(fields, d)
 	}
 	size := value.TextBytes(fields)
 	if size > env.Limits.MaxValue() {

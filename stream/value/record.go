@@ -18,7 +18,7 @@ import (
 // their fields are the same representations. Names, and the types of NULLs, are the type's.
 func NewRecord(fields []Datum) Datum {
 	invariant.Check(len(fields) <= MaxRecordFields, "record of %d fields", len(fields))
-	dst := binary.AppendUvarint(nil, uint64(len(fields)))
+	dst := binary.AppendUvarint(make([]byte, 0, 256), uint64(len(fields))) // on the stack
 	for _, d := range fields {
 		dst = AppendRecordField(dst, d)
 	}
