@@ -23,6 +23,11 @@
 // Package detect infers the format from the data. Where the data is ambiguous, the load is refused
 // with the flag that resolves it; nothing is guessed.
 //
+// An inferred column is numeric without a precision, so that it never rounds a later file. It is
+// double precision for inf, exponents that need over 38 digits, and workbook numbers of over 15. No
+// watermark is inferred, since one file does not show how far the next ones reach back. Repeated
+// names are numbered (price_2), and one that is a number gets an underscore (_2019).
+//
 // # Resuming
 //
 // The position up to which a file has been read is stored in the network, in the same transaction

@@ -21,6 +21,10 @@
 // placeholder or a deleted row is never stored as data. CheckConnector covers the losses that
 // leave no trace in a record.
 //
+// Some values of change events may have been damaged, and are errors unless the option verified
+// names their column: a missing field, an array of only NULLs, a NULL array in an update without
+// the old row, a float for a numeric column, and a time with only milliseconds.
+//
 // # OCMF
 //
 // The meters of charging points sign records in the Open Charge Metering Format:
@@ -30,6 +34,9 @@
 // ParseOCMF parses such a record, and its Verify method checks the signature against the meter's
 // public key. The signature covers the exact bytes between the two bars, so a record is stored as
 // received and never re-encoded. An extra space, or 1.50 in place of 1.5, would invalidate it.
+//
+// Signatures can use SHA-256, SHA-384 or SHA-512, with the curves secp192r1, secp192k1, secp256r1,
+// secp256k1, secp384r1, secp521r1, brainpoolP256r1, brainpoolP384r1 and brainpoolP512r1.
 //
 // The format is described at https://github.com/SAFE-eV/OCMF-Open-Charge-Metering-Format.
 package decode

@@ -8,6 +8,10 @@
 // sent to one node after another. No node's response is trusted. A write succeeds only when the
 // network's record of it is proven under the app hash, and fails when its rejection is.
 //
+// A transaction that a client has signed itself also counts as rejected if two nodes, or the only
+// configured one, give the same reason. BLOCK_WORK, STAMP and NONCE_USED make clients sign again or
+// report success, so they are passed on only if the verified state confirms them.
+//
 // Each lane has one transaction in flight at a time, and writes that arrive meanwhile are batched
 // into the next. The journal is synced before a transaction is sent. After a crash, a batch
 // therefore cannot be confused with another that has identical rows, and pg_xact_status can still

@@ -13,6 +13,11 @@
 // compares the rows (preview.go). A member from whom rows are hidden gets one that is computed
 // without them (preview_own_rows.go).
 //
+// A function, enum or domain that cannot change in place is renamed to NAME_replaced, its users are
+// moved to a new one, and it is dropped. A sequence that replaces another, as when a serial column
+// becomes an identity, gets the position that the old one has when the plan runs. The order of a
+// table's columns is not compared, since a new one always comes last.
+//
 // After a protocol upgrade, the same descriptions and trials tell which views a correction changes,
 // and which of them can be replaced without loss (outdated*.go).
 //
