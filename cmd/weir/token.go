@@ -134,8 +134,7 @@ func tokenRevokeCommand(sh *shell) *cobra.Command {
 		Use:   "revoke ID",
 		Short: "Revoke a token",
 		Long: "Revokes a token by its ID, as shown by weir token list, or those of customers. It\n" +
-			"takes effect immediately, except that a customer's open PostgreSQL session continues\n" +
-			"until its token expires.",
+			"takes effect immediately, and ends the token's open sessions and changefeeds.",
 		Example: "  weir token revoke 5f0c1a2b\n  weir token revoke --subject acme/ann",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if subject == "" && role == "" {
