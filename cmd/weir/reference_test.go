@@ -35,8 +35,7 @@ func checkPage(t *testing.T, name, text string) {
 
 const cliIntroduction = `# Command line
 
-This page lists every command and flag of ~weir~; ~weir COMMAND --help~ prints the same text.
-A flag has the same meaning in every command that takes it.
+This page lists every command and flag of ~weir~; ~weir COMMAND --help~ has more examples.
 A flag without a default is off, empty or zero. The settings of a node are in
 [weir.toml](configuration.md). The benchmarks are a separate program, which
 ~weir-bench --help~ describes.

@@ -86,7 +86,7 @@ func (d *document) typeName(o *object) string {
 	case o.Ref != "" && d.resolve(o).Properties != nil:
 		return fmt.Sprintf("[%s](#%s)", name, strings.ToLower(name))
 	case name == "Hex":
-		return "hexadecimal string"
+		return "hex"
 	case o.Ref != "":
 		return d.typeName(d.resolve(o))
 	case o.Items != nil:
@@ -97,19 +97,47 @@ func (d *document) typeName(o *object) string {
 	return strings.ReplaceAll(strings.Trim(fmt.Sprint(o.Type), "[]"), " ", " or ")
 }
 
-func (d *document) content(o *object) string {
+// body describes a request or a response. JSON is the default, so only its schema is named.
+func (d *document) body(o *object) string {
+	o = d.resolve(o)
 	var kinds []string
 	for _, c := range o.Content {
 		kind := "`" + c.key + "`"
-		if c.Schema != nil && strings.HasSuffix(c.key, "json") {
-			kind += ": " + d.typeName(c.Schema)
+		if c.Schema != nil && c.key == "application/json" {
+			kind = d.typeName(c.Schema)
+		} else if c.Schema != nil && strings.HasSuffix(c.key, "json") {
+			kind += " of " + d.typeName(c.Schema)
 		}
 		kinds = append(kinds, kind)
 	}
-	return strings.Join(kinds, "; ")
+	if kinds == nil {
+		return o.Description
+	}
+	return strings.TrimSpace(strings.Join(kinds, " or ") + ". " + o.Description)
 }
 
-var requiredMark = map[bool]string{true: " (required)"}
+// label formats the name of a parameter or a member.
+func label(name string, required bool) string {
+	if required {
+		return "**`" + name + "`**"
+	}
+	return "`" + name + "`"
+}
+
+const parameterHeader = "\n| parameter | type | meaning |\n|---|---|---|\n"
+
+func (d *document) parameterRow(p *object) string {
+	name := label(p.Name, p.Required == true)
+	if p.In != "query" {
+		name += " (" + p.In + ")"
+	}
+	return fmt.Sprintf("| %s | %s | %s |\n", name, d.typeName(p.Schema), p.Description)
+}
+
+// isCommon reports whether more than two operations refer to a parameter.
+func isCommon(ref string) bool {
+	return ref != "" && strings.Count(httpapi.OpenAPI, ref+`"`) > 2
+}
 
 func (d *document) writeOperation(b *strings.Builder, route string, op *object) {
 	fmt.Fprintf(b, "\n### `%s`\n\n%s", route, op.Summary)
@@ -119,32 +147,69 @@ func (d *document) writeOperation(b *strings.Builder, route string, op *object) 
 	if b.WriteString("\n"); op.Description != "" {
 		fmt.Fprintf(b, "\n%s\n", strings.TrimSpace(op.Description))
 	}
-	if op.Parameters != nil {
-		b.WriteString("\n| parameter | in | type | meaning |\n|---|---|---|---|\n")
-	}
+	var common []string
+	header := parameterHeader
 	for _, p := range op.Parameters {
-		p = d.resolve(p)
-		fmt.Fprintf(b, "| `%s`%s | %s | %s | %s |\n",
-			p.Name, requiredMark[p.Required == true], p.In, d.typeName(p.Schema), p.Description)
+		if isCommon(p.Ref) {
+			common = append(common, label(d.resolve(p).Name, false))
+		} else {
+			b.WriteString(header + d.parameterRow(d.resolve(p)))
+			header = ""
+		}
+	}
+	if b.WriteString("\n"); common != nil {
+		fmt.Fprintf(b, "- [Common parameters](#common-parameters): %s\n", strings.Join(common, ", "))
 	}
 	if op.RequestBody != nil {
-		body := d.resolve(op.RequestBody)
-		fmt.Fprintf(b, "\nBody (%s): %s\n", d.content(body), body.Description)
+		fmt.Fprintf(b, "- Body: %s\n", d.body(op.RequestBody))
 	}
-	b.WriteString("\n| status | body | meaning |\n|---|---|---|\n")
 	for _, r := range op.Responses {
-		if response := d.resolve(r.object); r.key != "default" {
-			fmt.Fprintf(b, "| %s | %s | %s |\n", r.key, d.content(response), response.Description)
+		if r.key != "default" {
+			fmt.Fprintf(b, "- %s: %s\n", r.key, d.body(r.object))
 		}
 	}
 }
 
+// writeObject lists the members of an object: in a table, unless they need no description.
+func (d *document) writeObject(b *strings.Builder, s member) {
+	fmt.Fprintf(b, "\n### %s\n", s.key)
+	for _, base := range s.AllOf {
+		fmt.Fprintf(b, "\nIt also has the members of %s.\n", d.typeName(base))
+	}
+	var list []string
+	table, described := "\n| member | type | meaning |\n|---|---|---|\n", false
+	for _, p := range s.Properties {
+		name, typ := label(p.key, s.requires(p.key)), d.typeName(p.object)
+		meaning := p.Description
+		if typ != "hex" { // which the introduction describes
+			meaning = cmp.Or(meaning, d.resolve(p.object).Description)
+		}
+		described = described || meaning != ""
+		list = append(list, name+" ("+typ+")")
+		table += fmt.Sprintf("| %s | %s | %s |\n", name, typ, meaning)
+	}
+	if described {
+		b.WriteString(table)
+	} else {
+		fmt.Fprintf(b, "\nIt has %s.\n", strings.Join(list, ", "))
+	}
+}
+
+const notation = `Bodies are JSON unless a media type is named. Parameters are in the query string
+unless they are marked otherwise. Names in bold are required, and the type hex is a string of bytes
+in hexadecimal. See also [Arrow types](arrow.md) and [access control](../operations/access.md).
+`
+
 func (d *document) page() string {
 	var b strings.Builder
-	fmt.Fprintf(&b,
-		"# HTTP API\n\n<!-- Generated from node/httpapi/openapi.yaml by make generate. -->"+
-			"\n\n%s\nSee also [Arrow types](arrow.md) and [access control](../operations/access.md).\n",
-		d.Info.Description)
+	b.WriteString("# HTTP API\n\n<!-- Generated from node/httpapi/openapi.yaml by make generate. -->")
+	fmt.Fprintf(&b, "\n\n%s\n%s\n## Common parameters\n", d.Info.Description, notation)
+	b.WriteString(parameterHeader)
+	for _, p := range d.Components["parameters"] {
+		if isCommon("#/components/parameters/" + p.key) {
+			b.WriteString(d.parameterRow(p.object))
+		}
+	}
 	for _, tag := range d.Tags {
 		fmt.Fprintf(&b, "\n## %s routes\n", strings.TrimSuffix(
 			strings.Replace(tag.Name, "ies", "y", 1), "s"))
@@ -160,17 +225,8 @@ func (d *document) page() string {
 		"\n## Errors\n\nAny route can respond with an [Error](#error).\n\n%s\n## Objects\n",
 		d.resolve(&object{Ref: "#/components/responses/Error"}).Description)
 	for _, s := range d.Components["schemas"] {
-		if s.Properties == nil {
-			continue
-		}
-		fmt.Fprintf(&b, "\n### %s\n\n", s.key)
-		for _, base := range s.AllOf {
-			fmt.Fprintf(&b, "It also has the members of %s.\n\n", d.typeName(base))
-		}
-		b.WriteString("| member | type | meaning |\n|---|---|---|\n")
-		for _, p := range s.Properties {
-			fmt.Fprintf(&b, "| `%s`%s | %s | %s |\n", p.key, requiredMark[s.requires(p.key)],
-				d.typeName(p.object), cmp.Or(p.Description, d.resolve(p.object).Description))
+		if s.Properties != nil {
+			d.writeObject(&b, s)
 		}
 	}
 	return b.String()

@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -10,45 +11,75 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// Reference renders a command tree as Markdown: an index, then one section for each command with
-// the same content as its --help. Tests compare the pages under docs/reference with it.
+// Reference renders a command tree as Markdown: an index, the flags that many commands share, and
+// one section for each command. A test compares docs/reference/cli.md with it.
 func Reference(root *cobra.Command) string {
-	var index, sections strings.Builder
-	index.WriteString("| task | command | purpose |\n|---|---|---|\n")
+	var b strings.Builder
+	b.WriteString("| task | commands |\n|---|---|\n")
 	for _, group := range root.Groups() {
-		task := group.ID
+		var links []string
 		for _, c := range root.Commands() {
-			if path := c.CommandPath(); c.GroupID == group.ID && c.IsAvailableCommand() {
-				fmt.Fprintf(&index, "| %s | [`%s`](#%s) | %s |\n", task, path,
-					strings.ReplaceAll(path, " ", "-"), EscapeMarkdown(c.Short))
-				task = ""
+			if c.GroupID == group.ID && c.IsAvailableCommand() {
+				links = append(links, fmt.Sprintf("[`%s`](#%s-%[1]s)", c.Name(), root.Name()))
 			}
 		}
+		fmt.Fprintf(&b, "| %s | %s |\n", group.ID, strings.Join(links, ", "))
 	}
-	var visit func(c *cobra.Command)
-	visit = func(c *cobra.Command) {
-		writeCommand(&sections, c)
-		for _, sub := range c.Commands() {
-			if sub.Name() != "help" && !sub.Hidden {
-				visit(sub)
-			}
-		}
+	commands := descendants(root)
+	common := commonFlags(commands)
+	b.WriteString("\n## Common flags\n\nThe section of each command names those that it takes.\n")
+	b.WriteString(flagTableHeader)
+	for _, name := range slices.Sorted(maps.Keys(common)) {
+		b.WriteString(common[name])
 	}
-	visit(root)
-	return index.String() + sections.String()
+	for _, c := range commands {
+		writeCommand(&b, c, common)
+	}
+	return b.String()
 }
 
-func writeCommand(b *strings.Builder, c *cobra.Command) {
+// descendants lists a command and the visible ones below it, in preorder.
+func descendants(c *cobra.Command) []*cobra.Command {
+	all := []*cobra.Command{c}
+	for _, sub := range c.Commands() {
+		if sub.Name() != "help" && !sub.Hidden {
+			all = append(all, descendants(sub)...)
+		}
+	}
+	return all
+}
+
+// minCommonUses is the number of commands that must define a flag alike for it to be common.
+const minCommonUses = 5
+
+// commonFlags maps the name of each common flag to the table row of its most frequent definition.
+func commonFlags(commands []*cobra.Command) map[string]string {
+	uses, common := map[string]int{}, map[string]string{}
+	for _, c := range commands {
+		for _, list := range FlagLists(c) {
+			list.Flags.VisitAll(func(f *pflag.Flag) {
+				if f.Name == "help" {
+					return
+				}
+				row := flagRow(c, f)
+				if uses[row]++; uses[row] >= minCommonUses && uses[row] > uses[common[f.Name]] {
+					common[f.Name] = row
+				}
+			})
+		}
+	}
+	return common
+}
+
+func writeCommand(b *strings.Builder, c *cobra.Command, common map[string]string) {
 	level := "##"
 	if c.HasParent() && c.Parent().HasParent() {
 		level = "###"
 	}
-	fmt.Fprintf(b, "\n%s %s\n\n", level, c.CommandPath())
-	usage := c.UseLine()
-	if c.HasAvailableSubCommands() {
-		usage += "\n" + c.CommandPath() + " [command]"
+	fmt.Fprintf(b, "\n%s %s\n", level, c.CommandPath())
+	if usage := strings.TrimSuffix(c.UseLine(), " [flags]"); usage != c.CommandPath() {
+		fmt.Fprintf(b, "\n`%s`\n", usage)
 	}
-	b.WriteString(fenced(usage))
 	about := cmp.Or(c.Long, strings.TrimSuffix(c.Short, ".")+".")
 	for paragraph := range strings.SplitSeq(strings.Trim(about, "\n"), "\n\n") {
 		if strings.Contains(paragraph, "  ") { // an indented or aligned list
@@ -60,42 +91,68 @@ func writeCommand(b *strings.Builder, c *cobra.Command) {
 	if len(c.Aliases) > 0 {
 		fmt.Fprintf(b, "\nAliases: `%s`.\n", strings.Join(c.Aliases, "`, `"))
 	}
-	for _, list := range FlagLists(c) {
-		writeFlags(b, c, list)
+	if examples := ownExamples(c); examples != nil {
+		b.WriteString("\n" + fenced(strings.Join(examples, "\n")))
 	}
-	if c.Example != "" {
-		examples := strings.ReplaceAll("\n"+strings.Trim(c.Example, "\n"), "\n  ", "\n")
-		b.WriteString("\nExamples:\n\n" + fenced(examples[1:]))
+	writeFlags(b, c, common)
+}
+
+// maxExamples is the number of a command's examples that the page shows. Its --help has all.
+const maxExamples = 2
+
+// ownExamples selects the examples that run a command itself, and with more than its name.
+func ownExamples(c *cobra.Command) (examples []string) {
+	for line := range strings.Lines(c.Example) {
+		line = strings.TrimSpace(line)
+		rest, ok := strings.CutPrefix(line, c.CommandPath()+" ")
+		if ok && rest != "--output json" && (rest[0] == '-' || !c.HasAvailableSubCommands()) {
+			examples = append(examples, line)
+		}
+	}
+	return examples[:min(len(examples), maxExamples)]
+}
+
+const flagTableHeader = "\n| flag | meaning |\n|---|---|\n"
+
+// writeFlags writes a table for each heading of a command's own flags, and names its common ones.
+func writeFlags(b *strings.Builder, c *cobra.Command, common map[string]string) {
+	var shared []string
+	for _, list := range FlagLists(c) {
+		header := flagTableHeader
+		if list.Title != "" {
+			header = "\n" + list.Title + ":\n" + header
+		}
+		list.Flags.VisitAll(func(f *pflag.Flag) {
+			if row := flagRow(c, f); row == common[f.Name] {
+				shared = append(shared, "--"+f.Name)
+			} else if f.Name != "help" {
+				b.WriteString(header + row)
+				header = ""
+			}
+		})
+	}
+	if slices.Sort(shared); shared != nil {
+		fmt.Fprintf(b, "\n[Common flags](#common-flags): `%s`.\n", strings.Join(shared, "`, `"))
 	}
 }
 
 // zeroDefaults are the default values that --help omits.
 var zeroDefaults = []string{"", "false", "0", "0s", "[]"}
 
-func writeFlags(b *strings.Builder, c *cobra.Command, list FlagList) {
-	header := "\n| flag | default | meaning |\n|---|---|---|\n"
-	if list.Title != "" {
-		header = "\n" + list.Title + ":\n" + header
+func flagRow(c *cobra.Command, f *pflag.Flag) string {
+	argument, usage := pflag.UnquoteUsage(f)
+	name := strings.TrimSpace("--" + f.Name + " " + argument)
+	if f.Shorthand != "" {
+		name = "-" + f.Shorthand + ", " + name
 	}
-	list.Flags.VisitAll(func(f *pflag.Flag) {
-		if f.Name == "help" {
-			return
-		}
-		argument, usage := pflag.UnquoteUsage(f)
-		name, value := strings.TrimSpace("--"+f.Name+" "+argument), ""
-		if f.Shorthand != "" {
-			name = "-" + f.Shorthand + ", " + name
-		}
-		if !slices.Contains(zeroDefaults, f.DefValue) {
-			value = "`" + f.DefValue + "`"
-		}
-		usage = EscapeMarkdown(strings.ReplaceAll(usage, "\n", " "))
-		if c.PersistentFlags().Lookup(f.Name) != nil {
-			usage += " (also for all subcommands)"
-		}
-		fmt.Fprintf(b, "%s| `%s` | %s | %s |\n", header, name, value, usage)
-		header = ""
-	})
+	usage = EscapeMarkdown(strings.ReplaceAll(usage, "\n", " "))
+	if !slices.Contains(zeroDefaults, f.DefValue) && !strings.Contains(usage, "(default") {
+		usage += " (default: `" + strings.Trim(f.DefValue, "[]") + "`)"
+	}
+	if c.PersistentFlags().Lookup(f.Name) != nil {
+		usage += "; also for all subcommands"
+	}
+	return fmt.Sprintf("| `%s` | %s |\n", name, usage)
 }
 
 func fenced(text string) string { return "```text\n" + text + "\n```\n" }
