@@ -77,7 +77,7 @@ func sameKey(a, b []value.Datum) bool {
 }
 
 // conflict reports whether a constraint refuses two keys together. ranged is the position of the
-// range that an exclusion compares with &&, or -1. An empty range overlaps nothing, not even itself.
+// range that an exclusion compares with &&, or -1. An empty range does not even overlap itself.
 func conflict(a, b []value.Datum, ranged int) bool {
 	if ranged < 0 {
 		return sameKey(a, b)
