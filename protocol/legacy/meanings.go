@@ -40,6 +40,10 @@ const (
 	// RangeDaysIgnoreOldChanges: a RANGE offset over timestamptz counts a day as 24 hours in a zone
 	// that last changed its clocks before 2000. Fix: an error. Old views keep it.
 	RangeDaysIgnoreOldChanges = fixedIn5
+	// FiltersIgnoreClockChanges: a materialized view can compare the local time of now(), or now() plus
+	// days, in a zone that changes its clocks, and then differs from its query for an hour. Fix: an
+	// error. Old views keep it.
+	FiltersIgnoreClockChanges = fixedIn5
 	// SpuriousZoneNotice: HOP and CUMULATE warn that they count days in UTC in a zone such as GMT.
 	SpuriousZoneNotice = fixedIn5
 	// StorageArgumentsUnchecked: SET STORAGE, SET COMPRESSION and CLUSTER ON accept any name.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/expr"
 	"weir/stream/fn"
 	"weir/stream/fn/times"
@@ -224,6 +225,9 @@ func (b *binder) unwindTime(c comparison, at int) (comparison, bool, error) {
 		if call.T.Kind == value.Date {
 			return b.wholeDays(c, at)
 		}
+		if local && call.T.Kind == value.Timestamp {
+			return c, true, b.checkClockChanges(c, at)
+		}
 		return c, isTime(call.T), nil
 	}
 	if len(call.Args) != 2 || op != "add" && op != "sub" {
@@ -248,6 +252,11 @@ func (b *binder) unwindTime(c comparison, at int) (comparison, bool, error) {
 		}
 		inverse := map[string]string{"add": "-", "sub": "+"}[op]
 		c.left, c.midnight = x, c.midnight && span.D.V.Micros == 0
+		if span.D.V.Days != 0 {
+			if err := b.checkClockChanges(c, at); err != nil {
+				return c, false, err
+			}
+		}
 		c.right, err = b.shifted(c.right, inverse, span.D.V, at)
 		return c, err == nil, err
 	}
@@ -268,6 +277,24 @@ func (b *binder) unwindTime(c comparison, at int) (comparison, bool, error) {
 		c.right, err = b.shifted(x, "-", length, at)
 	}
 	return c, err == nil, err
+}
+
+// checkClockChanges refuses to invert an operation on the local time of c.left in a zone that
+// changes its clocks. Local time skips and repeats hours there, so the condition does not hold for
+// one period. It does if either side is a midnight, since each is passed only once.
+func (b *binder) checkClockChanges(c comparison, at int) error {
+	z := b.opts.Settings.Zone()
+	if z == nil || c.left.Type().Kind != value.TimestampTZ ||
+		b.rules.Has(legacy.FiltersIgnoreClockChanges) {
+		return nil
+	}
+	_, midnight := plan.WholeDays(c.left)
+	if _, steady := z.Steady(); steady || midnight || c.midnight {
+		return nil
+	}
+	return b.unsupported(at, "in this time zone, this condition on now() in a materialized view is",
+		"Count hours, as in now() - INTERVAL '24 hours', or leave now() alone on its side, as in "+
+			"at + INTERVAL '1 day' > now().")
 }
 
 // wholeDays turns a condition on the day of now(), which is its midnight, into one on now(): the
