@@ -314,6 +314,8 @@ type RelationColumn struct {
 	Generated string `json:"generated,omitempty"`
 	// Computed marks a generated column of a table. Validators compute it, whatever a row has there.
 	Computed bool `json:"computed,omitempty"`
+	// HasDefault is set if INSERT gives the column a default. A signed row does not get it.
+	HasDefault bool `json:"has_default,omitempty"`
 	// HiddenBefore is the number of dropped or hidden columns before this one. Added to its index, it
 	// gives a number that never changes.
 	HiddenBefore uint16 `json:"hidden_before,omitempty"`

@@ -220,7 +220,7 @@ func (r *run) open(
 	if err := r.seal.keyMarks(ctx, &config.Resume); err != nil {
 		return nil, err
 	}
-	config.defaults, config.sealed = r.defaults(ctx, schema), r.seal.indexes()
+	config.defaults, config.sealed = r.defaults(schema), r.seal.indexes()
 	src, err := OpenFile(in, schema, config)
 	if err != nil {
 		return nil, err

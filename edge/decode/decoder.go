@@ -216,12 +216,20 @@ func (s *Decoder) Decode(r *record.Record, row []value.Datum) error {
 	if err := s.fillMetadata(r, row); err != nil {
 		return err
 	}
+	return s.checkMissing(row)
+}
+
+// checkMissing refuses a NULL that an INSERT of the record's fields would not have stored.
+func (s *Decoder) checkMissing(row []value.Datum) error {
 	for i := range row {
-		if s.cols[i].NotNull && row[i].IsNull() && !slices.Contains(s.change.Unchanged, i) {
-			return &record.DecodeError{
-				Column: s.cols[i].Name,
-				Reason: "no value, but the column is NOT NULL",
-			}
+		switch c := &s.schema.Relation.Columns[i]; {
+		case !row[i].IsNull() || slices.Contains(s.change.Unchanged, i):
+		case c.NotNull:
+			return s.columnError(i, "no value, but the column is NOT NULL")
+		case c.HasDefault && !s.filled[i] && !s.isMetadata(i) &&
+			!detect.IsIgnored(s.rule.Ignore, c.Name):
+			return s.columnError(i, "missing, and signed rows do not get its default: send it, or add "+
+				"ignore="+c.Name+" to the frame to store NULL")
 		}
 	}
 	return nil

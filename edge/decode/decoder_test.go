@@ -22,10 +22,12 @@ func schema(t testing.TB, columns string) *client.Schema {
 	for _, c := range strings.Split(columns, ", ") {
 		name, typ, _ := strings.Cut(c, " ")
 		typ, notNull := strings.CutSuffix(typ, " not null")
+		typ, hasDefault := strings.CutSuffix(typ, " default")
 		if typ == "timestamptz" {
 			typ = "timestamp with time zone"
 		}
-		rel.Columns = append(rel.Columns, api.RelationColumn{Name: name, Type: typ, NotNull: notNull})
+		rel.Columns = append(rel.Columns,
+			api.RelationColumn{Name: name, Type: typ, NotNull: notNull, HasDefault: hasDefault})
 	}
 	s, err := client.NewSchema(&rel)
 	if err != nil {
@@ -68,6 +70,13 @@ const meter = "at timestamptz, kwh numeric(10,2), item text"
 // rows lists records with the row or the error that each must produce.
 var rows = []struct{ rule, match, time, columns, in, want string }{
 	{"text", "", "", "line text", "12 kg", "12 kg"},
+	{"json", "", "", "id bigint, vat bigint default", `{"id": 1, "vat": null}`, "1|null"},
+	{"json ignore=vat", "", "", "id bigint, vat bigint default", `{"id": 1}`, "1|null"},
+	{
+		"json ignore=*", "", "", "id bigint, vat bigint default", `{"id": 1}`,
+		"! column vat: missing, and signed rows do not get its default: send it, or add ignore=vat " +
+			"to the frame to store NULL",
+	},
 	{"text", "", "", "at timestamptz, line text", "12 kg", "2026-01-31 10:00:00+00|12 kg"},
 	{
 		"text", "", "", "line character varying(3)", "abcd",

@@ -970,6 +970,7 @@ components:
         watermark: { type: boolean, description: "The column is an event time." }
         generated: { $ref: "#/components/schemas/Hex", description: "The encoded expression of a generated column, which the sender computes." }
         computed: { type: boolean, description: "A generated column of a table. Validators compute it, whatever a row has there." }
+        has_default: { type: boolean, description: "`INSERT` gives the column a default, which a signed row does not get." }
         hidden_before: { type: integer, description: "The number of dropped or hidden columns before this one. Sealed values are bound to its index plus this number." }
     Lane:
       type: object

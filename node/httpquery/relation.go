@@ -26,6 +26,7 @@ func Relation(def *catalog.Relation) api.Relation {
 		out.Columns = append(out.Columns, api.RelationColumn{
 			Name: c.Name, Type: c.Type.String(), NotNull: c.NotNull,
 			Computed:     c.Computed && def.Kind == catalog.Table,
+			HasDefault:   len(c.Default) > 0 && !c.Computed,
 			HiddenBefore: uint16(i - position[i]),
 		})
 		if last := &out.Columns[position[i]]; c.Computed && def.Kind == catalog.Stream {
