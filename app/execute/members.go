@@ -194,6 +194,11 @@ func (b *blockMaintenance) syncOrgSchemas() {
 	if !b.x.Rules.Supports(feature.Schemas) || def == nil || !b.s.Written(def.ID) {
 		return
 	}
+	// Each round of a private database reads that table. A new catalog would drop all cached plans,
+	// and start a review of the open scripts, which asks for another round.
+	if b.x.Rules.Database() != "" && b.s.Rows(def.ID).Mark() == 0 {
+		return
+	}
 	cat := b.x.Catalog.Clone()
 	b.s.Schemas().SyncOrgSchemas(cat, b.s.Names(), b.x.Rules)
 	b.x.Catalog = cat

@@ -77,7 +77,7 @@ func (s *State) subjectsOf(org string) (list []auth.Subject) {
 	return list
 }
 
-// identity returns what a subject is now. The keys of a dropped role have no organisation.
+// identity returns what a subject is now.
 func (s *State) identity(subject auth.Subject, before auth.Reader) *registry.Change {
 	c, key := &registry.Change{Subject: subject}, text(hex.EncodeToString(subject.Key[:]))
 	if subject.Role == "" {
@@ -89,18 +89,20 @@ func (s *State) identity(subject auth.Subject, before auth.Reader) *registry.Cha
 		return c
 	}
 	role, rej := s.info(subject.Role)
+	was, _ := auth.LoadMembership(before, subject.Role)
+	if row := s.Row(&Keys, text(subject.Role), key); row != nil {
+		c.Stolen = !row[keyStolen].IsNull()
+	}
 	switch {
-	case rej != nil && subject.Key == auth.Key{}:
-		was, _ := auth.LoadMembership(before, subject.Role)
-		c.Org, c.Removed = was.Org, true
 	case rej != nil:
+		c.Org, c.Removed = was.Org, true
 	case subject.Key == auth.Key{}:
 		c.Org, c.Rights, c.Names = role.Org, role.Rights, role.Gateways
 		c.RowsPerMinute, c.StampBits = role.RowsPerMinute, role.StampBits
 	default:
 		k, found, _ := auth.LoadKey(s.Auth, subject.Role, subject.Key)
 		c.Org, c.Names, c.Removed = role.Org, k.Writers, !found
-		c.Stolen = !found && s.Row(&Keys, text(subject.Role), key) != nil
+		c.Stolen = c.Stolen || !found && was.Absent // readmit withdraws approvals too
 		if k.Admin {
 			c.Rights = auth.Admin
 		}

@@ -49,30 +49,41 @@ func (s *State) Mirror(news *registry.News) {
 	if !s.Private() {
 		s.registry().SetOwnName(news.Name)
 	}
-	for _, org := range s.Rows(&Orgs) {
-		if org[1].S != Gone && !news.Has(org[0].S) {
-			s.mustSucceed(s.expel(org[0].S))
+	// Stolen keys come first. They withdraw approvals only while their role may approve, which a
+	// later change in the same news can end.
+	for _, stolen := range []bool{true, false} {
+		for i := range news.Changes {
+			if c := &news.Changes[i]; c.Stolen == stolen {
+				s.mirrorChange(c, news)
+			}
 		}
 	}
-	for i := range news.Changes {
-		c := &news.Changes[i]
-		if c.Role == "" {
-			s.mirrorNode(c)
-			continue
+	// Leavers come last, since all earlier members may have left to newcomers. If the database could
+	// admit none of those, the last leaver is refused and keeps its objects, but can send nothing.
+	for _, org := range s.Rows(&Orgs) {
+		if org[1].S != Gone && !news.Has(org[0].S) {
+			_ = s.expel(org[0].S)
 		}
-		if s.Row(&Orgs, text(c.Org)) == nil && !s.mirrorNewcomer(c.Org, news) {
-			continue
-		}
-		// A role that was created or dropped in this database keeps its name.
-		taken, _ := auth.NameTaken(s.Auth, c.Role)
-		role, rej := s.info(c.Role)
-		switch {
-		case taken && (rej != nil || role.Org != c.Org), !taken && c.Removed:
-		case c.Key == auth.Key{}:
-			s.mirrorRole(c)
-		case taken:
-			s.mirrorKey(c, role)
-		}
+	}
+}
+
+func (s *State) mirrorChange(c *registry.Change, news *registry.News) {
+	if c.Role == "" {
+		s.mirrorNode(c)
+		return
+	}
+	if s.Row(&Orgs, text(c.Org)) == nil && !s.mirrorNewcomer(c.Org, news) {
+		return
+	}
+	// A role that was created or dropped in this database keeps its name.
+	taken, _ := auth.NameTaken(s.Auth, c.Role)
+	role, rej := s.info(c.Role)
+	switch {
+	case taken && (rej != nil || role.Org != c.Org), !taken && c.Removed:
+	case c.Key == auth.Key{}:
+		s.mirrorRole(c)
+	case taken:
+		s.mirrorKey(c, role)
 	}
 }
 

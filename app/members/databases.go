@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"slices"
 	"strings"
+	"time"
 
 	"weir/app/auth"
 	"weir/app/registry"
@@ -26,6 +27,10 @@ const (
 	changeWork = 10
 	// EntryOverhead is what a transaction of the network needs beyond one of a database within it.
 	EntryOverhead = 2 << 10
+	// An organisation can register MaxKeyBurst database keys at once, and then one for each
+	// KeyInterval. Writers wait for the key of each new epoch, so a member that began one in every
+	// block would stop the others.
+	MaxKeyBurst, KeyInterval = 60, time.Minute
 )
 
 // SharedNames are the names under which clients reach the network's own database.
@@ -268,6 +273,7 @@ func setDatabaseKey(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	}
 	recipient, _ := hex.DecodeString(args[1].S) // an error leaves it short
 	signature, _ := hex.DecodeString(args[2].S)
+	refilled := max(r.KeysRefilled(who.Org), s.Now) + KeyInterval.Microseconds()
 	switch {
 	case len(recipient) != registry.RecipientSize || len(signature) != comet.SignatureSize ||
 		!comet.VerifySignature((*[comet.KeySize]byte)(&signer), registry.KeyClaim(who.Org, recipient),
@@ -275,7 +281,12 @@ func setDatabaseKey(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 		return tx.RejectSQL("22023", "this is not a database key of organisation "+txt.Quote(who.Org))
 	case r.Recipient(signer) != nil:
 		return tx.RejectSQL("42710", "the database key has been registered before")
+	case refilled > s.Now+MaxKeyBurst*KeyInterval.Microseconds():
+		rej := tx.RejectSQL("53400", txt.Sprintf(
+			"organisation %q has replaced its database key too often", who.Org))
+		rej.Hint = "Try again in a minute."
+		return rej
 	}
-	r.SetKey(who.Org, signer, recipient)
+	r.SetKey(who.Org, signer, recipient, refilled)
 	return nil
 }

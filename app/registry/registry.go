@@ -16,7 +16,7 @@ import (
 // Kinds of keys. They follow those of package auth; comet.EpochKey begins with 0x40.
 const (
 	kindDatabase  = 0x41 // name -> Database
-	kindSigner    = 0x42 // organisation -> its present signer
+	kindSigner    = 0x42 // organisation -> its present signer, u64 of KeysRefilled
 	kindRecipient = 0x43 // signer -> the public key that goes with it
 	kindAccepted  = 0x44 // organisation, name of a database that it has accepted -> 1
 	kindChange    = 0x45 // organisation, u64 height, subject -> Change
@@ -274,9 +274,18 @@ func (r Registry) Recipient(signer auth.Key) []byte {
 	return r.Get(key(kindRecipient, string(signer[:])))
 }
 
+// KeysRefilled returns the time at which the token bucket that limits an organisation's new keys is
+// full again, or 0.
+func (r Registry) KeysRefilled(org string) int64 {
+	if b := r.Get(key(kindSigner, org)); b != nil {
+		return int64(binary.BigEndian.Uint64(b[len(auth.Key{}):]))
+	}
+	return 0
+}
+
 // SetKey registers the keys of an organisation.
-func (r Registry) SetKey(org string, signer auth.Key, recipient []byte) {
-	r.Set(key(kindSigner, org), signer[:])
+func (r Registry) SetKey(org string, signer auth.Key, recipient []byte, refilled int64) {
+	r.Set(key(kindSigner, org), binary.BigEndian.AppendUint64(signer[:], uint64(refilled)))
 	r.Set(key(kindRecipient, string(signer[:])), recipient)
 	r.setCount(r.count())
 }

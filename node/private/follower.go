@@ -216,7 +216,10 @@ func (f *Follower) restore(ctx context.Context, src *source) error {
 				return err
 			}
 			for epoch, secret := range h.Secrets {
-				f.setKey(newEpochKey(src.Epoch(f.db.ID, epoch), secret))
+				// With a later key, this node would open entries that the others have skipped.
+				if _, known := f.at.Keys[epoch]; known {
+					f.setKey(newEpochKey(src.Epoch(f.db.ID, epoch), secret))
+				}
 			}
 			continue
 		}

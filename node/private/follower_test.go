@@ -5,11 +5,14 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"weir/app/members"
+	"weir/app/tx"
+	"weir/stream/catalog"
 )
 
 func newPair(t *testing.T) (w *world, alpha, beta *peer) {
@@ -132,6 +135,65 @@ func TestIdentitiesFollowTheNetwork(t *testing.T) {
 		if got := insert(step.key, "meters", i); got != step.want {
 			t.Errorf("after %q, key %s gets %q, not %q", step.network, step.key, got, step.want)
 		}
+	}
+}
+
+// A database hears of several changes at once, in which a later one must not hide the theft.
+func TestStolenKeyWithdrawsApprovals(t *testing.T) {
+	for _, then := range []string{"DROP ROLE desk", "ALTER ROLE desk RESET may_approve"} {
+		for _, sameBlock := range []bool{false, true} {
+			w, alpha, beta := newPair(t)
+			w.must("beta", "CREATE ROLE desk")
+			w.must("beta", "ALTER ROLE desk SET may_approve = on")
+			w.must("beta", fmt.Sprintf("CALL add_key('desk', '%x')", sliceOf(publicOf("thief"))))
+			alpha.must("CALL propose('CREATE ROLE j JOINT (alpha, beta)')", beta)
+			beta.must("CALL vote(1, true)", alpha)
+			w.append(beta.seal(kindTransaction, beta.statement("thief", "desk",
+				"CALL propose('CREATE TABLE stolen (n bigint)', role => 'j')")))
+			w.settle(alpha, beta)
+			drop := tx.StatementOp(fmt.Sprintf("CALL drop_key('desk', '%x', 1)", sliceOf(publicOf("thief"))))
+			if w.pending = append(w.pending, w.sign(w.app, w.domain, "beta", "beta", drop)); !sameBlock {
+				w.block(0)
+			}
+			w.must("beta", then)
+			alpha.must("CALL vote(2, true)", beta)
+			if slices.ContainsFunc(alpha.app.Snapshot().Catalog.All(), func(r *catalog.Relation) bool {
+				return r.Name == "stolen"
+			}) {
+				t.Errorf("%s, in the same block %t: the thief's script has run", then, sameBlock)
+			}
+		}
+	}
+}
+
+// No round lies between the newcomer's arrival and the departure of the last founder.
+func TestDatabaseIsHandedOver(t *testing.T) {
+	w := newDatabase(t, "", "alpha")
+	alpha := w.peer("alpha")
+	w.settle(alpha)
+	alpha.must("CREATE TABLE t (n bigint)")
+	alpha.must("GRANT ALL ON t TO PUBLIC")
+	alpha.must("INSERT INTO t VALUES (1)")
+	w.must("alpha", "ALTER DATABASE db MEMBERS 'alpha, beta'")
+	w.must("beta", "ALTER DATABASE db MEMBERS 'alpha, beta'")
+	w.settle(alpha)
+	w.must("alpha", "ALTER DATABASE db MEMBERS 'beta'")
+	beta := w.peer("beta")
+	w.append(entry{kind: kindTick, org: "beta"})
+	w.settle(beta)
+	beta.must("CREATE TABLE u (n bigint)")
+	if org, _ := beta.app.OrganisationOf("beta"); beta.count("t")[1] != 1 || org != "beta" {
+		t.Errorf("rows %v, organisation %q", beta.count("t"), org)
+	}
+}
+
+func TestOpenScriptLeavesDatabaseIdle(t *testing.T) {
+	w, alpha, beta := newPair(t)
+	alpha.must("CALL propose('CREATE ROLE j JOINT (alpha, beta)')", beta)
+	w.append(entry{kind: kindTick, org: "alpha"})
+	w.settle(alpha, beta)
+	if at, _ := alpha.Position(); at.Busy || alpha.app.HasWorkLeft() {
+		t.Error("the database asks for more blocks")
 	}
 }
 

@@ -109,6 +109,20 @@ func TestDatabaseKeys(t *testing.T) {
 	}
 }
 
+func TestLimitOfNewDatabaseKeys(t *testing.T) {
+	w := newWorld(t)
+	for range members.MaxKeyBurst {
+		w.newSecret("alpha")
+	}
+	more := (&Secret{1}).Identity("alpha").Registration()
+	if got := w.exec("alpha", "alpha", more); got != "53400" {
+		t.Errorf("beyond the burst: SQLSTATE %q", got)
+	}
+	w.newSecret("beta")
+	w.block(members.KeyInterval)
+	w.must("alpha", more)
+}
+
 func TestLimitsOfDatabases(t *testing.T) {
 	w := newWorld(t)
 	create := "CREATE DATABASE " + strings.Repeat("d", comet.MaxDatabaseName)
