@@ -194,7 +194,11 @@ func (d *databases) register(ctx context.Context, org string) {
 	if err == nil {
 		err = d.execute(ctx, org, id.Registration())
 	}
-	if _, registered := d.registry().Signer(org); err != nil && !registered && ctx.Err() == nil {
+	if _, registered := d.registry().Signer(org); registered {
+		if id != nil && d.registry().Recipient(id.Signer()) == nil {
+			_ = d.keys.SetAside(id) // the log names the missing key in any case
+		}
+	} else if err != nil && ctx.Err() == nil {
 		d.shared.opts.Log.Error("cannot register the database key", "organisation", org, "err", err)
 		time.AfterFunc(openingWait, func() { d.register(ctx, org) })
 	}

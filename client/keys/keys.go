@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"weir/client/api"
+	"weir/internal/atomicfile"
 )
 
 // maxKeyName is the maximum length of a key name in bytes.
@@ -102,6 +103,18 @@ func (ks Keys) Import(name, path string) error {
 	return ks.write(name, f)
 }
 
+// Rename gives a key another name, which must be free.
+func (ks Keys) Rename(from, to string) error {
+	path, err := ks.path(from)
+	if err == nil {
+		err = ks.Import(to, path)
+	}
+	if err != nil {
+		return err
+	}
+	return os.Remove(path)
+}
+
 func (ks Keys) write(name string, file *keyFile) error {
 	path, err := ks.path(name)
 	if err != nil {
@@ -118,7 +131,7 @@ func (ks Keys) write(name string, file *keyFile) error {
 		return fmt.Errorf("store key %s: %w", name, err)
 	}
 	_, err = f.Write(file.encode())
-	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
+	if err := errors.Join(err, f.Sync(), f.Close(), atomicfile.SyncDir(ks.dir)); err != nil {
 		return fmt.Errorf("store key %s: %w", name, err)
 	}
 	return nil

@@ -2,6 +2,7 @@ package private
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"strings"
 	"sync"
 
@@ -47,12 +48,24 @@ func (f *KeyFolder) First(org string) (*Identity, error) {
 	return f.load(home.DatabaseKey, org)
 }
 
+// SetAside renames the first key, if that is still the one of id. It is for a node whose key has
+// lost the race against that of another node of the organisation. Operators would otherwise back up
+// the wrong file, or copy it over the right one.
+func (f *KeyFolder) SetAside(id *Identity) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if first, err := f.load(home.DatabaseKey, id.Org); err != nil || first.Signer() != id.Signer() {
+		return nil
+	}
+	return f.keys.Rename(home.DatabaseKey, uniqueName(home.DatabaseKey+"-unused"))
+}
+
+// uniqueName returns a name that no key of another node has, so that copying overwrites none.
+func uniqueName(prefix string) string { return fmt.Sprintf("%s-%08x", prefix, rand.Uint32()) }
+
 // Create adds a key to the home, and returns its name and its identity.
 func (f *KeyFolder) Create(org string) (name string, _ *Identity, _ error) {
-	name = home.DatabaseKey
-	for n := 2; f.keys.Has(name); n++ {
-		name = fmt.Sprint(home.DatabaseKey, "-", n)
-	}
+	name = uniqueName(home.DatabaseKey)
 	if _, err := f.keys.Create(name); err != nil {
 		return "", nil, err
 	}
