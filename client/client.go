@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/url"
 	"slices"
@@ -78,10 +79,17 @@ func NewWithTransport(node string, transport http.RoundTripper) *Client {
 // is to be called before the first request.
 func (c *Client) Trust(file string) error {
 	conf, err := tlspin.File(file)
-	if err == nil {
-		c.http.Transport.(*http.Transport).TLSClientConfig = conf
+	if err != nil {
+		return err
 	}
-	return err
+	t := c.http.Transport.(*http.Transport)
+	t.TLSClientConfig = conf
+	t.DialTLSContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+		host, _, _ := net.SplitHostPort(address) // the transport has joined them
+		d := tls.Dialer{Config: tlspin.ForHost(t.TLSClientConfig, host)}
+		return d.DialContext(ctx, network, address)
+	}
+	return nil
 }
 
 // Identify makes the client show a certificate to nodes that ask for one, after Trust.

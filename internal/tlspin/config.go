@@ -2,12 +2,14 @@ package tlspin
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"sync/atomic"
 	"time"
 )
@@ -92,7 +94,7 @@ func Config(text []byte) (*tls.Config, error) {
 			leaf := s.PeerCertificates[0]
 			for _, one := range all {
 				if bytes.Equal(one.Raw, leaf.Raw) {
-					return checkValidity(leaf)
+					return cmp.Or(checkValidity(leaf), checkNotImpostor(leaf, s.ServerName, all))
 				}
 			}
 			intermediates := x509.NewCertPool()
@@ -108,6 +110,30 @@ func Config(text []byte) (*tls.Config, error) {
 			return nil
 		},
 	}, nil
+}
+
+// checkNotImpostor refuses a pinned certificate at a host that only others name. Otherwise, a
+// member that can divert connections could pose as the node of another.
+func checkNotImpostor(leaf *x509.Certificate, host string, all []*x509.Certificate) error {
+	names := func(c *x509.Certificate) bool { return c.VerifyHostname(host) == nil }
+	if !names(leaf) && slices.ContainsFunc(all, names) {
+		return fmt.Errorf("%w for %s, which another one names", ErrUntrusted, host)
+	}
+	return nil
+}
+
+// ForHost returns a copy of a configuration for connections to one host. crypto/tls itself does not
+// tell VerifyConnection a host that is an IP address.
+func ForHost(c *tls.Config, host string) *tls.Config {
+	c = c.Clone()
+	c.ServerName = host
+	if verify := c.VerifyConnection; verify != nil {
+		c.VerifyConnection = func(s tls.ConnectionState) error {
+			s.ServerName = host
+			return verify(s)
+		}
+	}
+	return c
 }
 
 // checkValidity returns an error if a certificate is expired or not yet valid.

@@ -33,7 +33,7 @@ const (
 const validYears = 20
 
 // MakeCertificate generates a key and a self-signed certificate for a home, and returns the
-// certificate. Weir pins certificates and ignores their names; those are for other clients.
+// certificate. Weir pins certificates, and their names only keep others from posing as those hosts.
 func MakeCertificate(home, host string, aliases ...string) ([]byte, error) {
 	cert, key, err := selfSign(host, 0, append([]string{host}, aliases...))
 	if err != nil {

@@ -138,6 +138,9 @@ func (r *Runner) begin(ctx context.Context) (err error) {
 func (r *Runner) ask(ctx context.Context, statement string, in io.Reader, out io.Writer) (
 	*result, error,
 ) {
+	if err := r.checkSession(ctx); err != nil {
+		return nil, err
+	}
 	a, err := r.session.Run(ctx, statement, in, out)
 	if err != nil {
 		for _, n := range a.Notices {
@@ -265,7 +268,10 @@ func (r *Runner) prompt(ctx context.Context, in *os.File) error {
 	keys.Prompt = nil // the line editor would take a passphrase for a statement
 	screen, _ := r.Shell.Out.(*os.File)
 	return r.session.Prompt(ctx, in, screen, func(ctx context.Context, s string, out io.Writer) {
-		again, err := r.session.Reconnect(ctx)
+		again, err := false, r.checkSession(ctx) // a new connection would get the password
+		if err == nil {
+			again, err = r.session.Reconnect(ctx)
+		}
 		if again && err == nil {
 			fmt.Fprintln(out, "The connection was lost; this is a new session.")
 		}

@@ -20,6 +20,7 @@ import (
 	"weir/client"
 	"weir/client/api"
 	"weir/cmd/internal/cli"
+	"weir/internal/tlspin"
 	"weir/node/authn"
 	"weir/node/config"
 	"weir/node/pgwire"
@@ -33,6 +34,7 @@ const cancelWait = 5 * time.Second
 // PostgreSQL client and signs their changes, so this path is not used for statements signed with
 // the user's own key.
 type session struct {
+	node    string // as in Runner.Nodes
 	config  *pgconn.Config
 	conn    *pgconn.PgConn
 	notices []string
@@ -196,6 +198,7 @@ func (r *Runner) openSession(ctx context.Context) (s *session, err error) {
 			return nil, err
 		}
 		if s, err = dialSession(ctx, c); err == nil {
+			s.node = node
 			return s, nil
 		}
 	}
@@ -204,6 +207,14 @@ func (r *Runner) openSession(ctx context.Context) (s *session, err error) {
 			"home, or sign with --key."
 	}
 	return nil, err
+}
+
+// checkSession refuses to use the session once its node is no longer a member's.
+func (r *Runner) checkSession(ctx context.Context) error {
+	if r.client == nil {
+		return nil
+	}
+	return r.client.Admit(ctx, r.session.node)
 }
 
 // sessionConfig returns the address and the credentials for a session. Passwords come from libpq's
@@ -297,8 +308,7 @@ func (r *Runner) locatePG(ctx context.Context, node string, u *url.URL) (
 	}
 	defer c.Close()
 	if u.Scheme == "https" {
-		encrypted = cmp.Or(c.TLSConfig(), new(tls.Config))
-		encrypted.ServerName = u.Hostname()
+		encrypted = tlspin.ForHost(cmp.Or(c.TLSConfig(), new(tls.Config)), u.Hostname())
 	}
 	if st, err := c.Status(ctx); err == nil && st.SessionsPort > 0 {
 		return net.JoinHostPort(u.Hostname(), strconv.Itoa(st.SessionsPort)), encrypted, nil
