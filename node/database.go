@@ -49,6 +49,9 @@ type database struct {
 	leaves uint64    // of its stream, when the chain was last notified
 	active time.Time // when that had grown
 
+	// connecting has the root of the auth unit at which each sub-role has last passed checkConnect.
+	connecting sync.Map
+
 	served sync.Once
 	api    http.Handler
 }

@@ -30,6 +30,10 @@ func (r databaseRouter) NewSession(ctx context.Context, p pgwire.StartupParams) 
 		return r.shared.NewSession(ctx, p) // which refuses all names but its own
 	}
 	db, err := r.databases.find(ctx, p.Database, p.User)
+	if err == nil {
+		db.wake(ctx) // the role may be new
+		err = db.checkConnect(p.User)
+	}
 	if e, ok := errors.AsType[*api.Error](err); ok {
 		return nil, &pgwire.Error{
 			Severity: "FATAL", SQLState: e.SQLState, Message: e.Message, Hint: e.Hint,
@@ -37,7 +41,6 @@ func (r databaseRouter) NewSession(ctx context.Context, p pgwire.StartupParams) 
 	} else if err != nil {
 		return nil, err
 	}
-	db.wake(ctx) // the role may be new
 	return db.wire(db.ctx).NewSession(ctx, p)
 }
 
@@ -68,7 +71,11 @@ func (d *databases) route(
 			return
 		}
 		serve := httpapi.Answer(func(w http.ResponseWriter, r *http.Request) error {
-			db, err := d.find(r.Context(), name, authn.Role(r.Context()))
+			role := authn.Role(r.Context())
+			db, err := d.find(r.Context(), name, role)
+			if err == nil {
+				err = db.checkConnect(role)
+			}
 			if err != nil {
 				return err
 			}
@@ -78,6 +85,7 @@ func (d *databases) route(
 			db.handler().ServeHTTP(w, r.WithContext(ctx))
 			return nil
 		}, d.shared.opts.Log)
+		r = r.WithContext(authn.InDatabase(r.Context(), name))
 		http.StripPrefix(prefix, authenticator.Handler(serve)).ServeHTTP(w, r)
 	})
 }

@@ -30,6 +30,7 @@ import (
 	"weir/consensus"
 	"weir/ledger/store"
 	"weir/node"
+	"weir/node/authn"
 	"weir/node/maintenance"
 	"weir/node/private"
 )
@@ -161,6 +162,7 @@ func TestPrivateDatabase(t *testing.T) {
 	awaitValue(t, a, total, "1000")
 
 	t.Run("access", r.testAccess)
+	t.Run("sub-roles", r.testSubRoles)
 	t.Run("names", r.testNames)
 	t.Run("proofs", func(t *testing.T) { r.testProofs(t, total) })
 
@@ -221,6 +223,42 @@ func (r *rivals) testAccess(t *testing.T) {
 		}
 	}
 	wantState(t, r.alpha.mustOpen(t, "alpha", "weir"), "42P01", "TABLE alpha.zanzibar_bills")
+}
+
+// testSubRoles checks that the database shows its definitions only to the roles that it names.
+func (r *rivals) testSubRoles(t *testing.T) {
+	asAdmin := func(org, database, statement string) {
+		if err := r.asAdmin(t, org, database, statement); err != nil {
+			t.Fatalf("%s: %v", statement, err)
+		}
+	}
+	want := func(at *network, role, state string) {
+		t.Helper()
+		if _, got := at.open(t, role, "ab"); got != state {
+			t.Errorf("%s connects with %q, not %q", role, got, state)
+		}
+		token, _, err := authn.CreateToken(at.home, authn.Token{Role: role})
+		c, _ := client.New("http://" + at.http + "/db/ab")
+		defer c.Close()
+		if err := errors.Join(err, c.Authorize(token)); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := c.Query(t.Context(), "TABLE pg_class"); (err == nil) != (state == "") {
+			t.Errorf("%s reads the catalog: %v", role, err)
+		}
+	}
+	a := r.alpha.mustOpen(t, "alpha", "ab")
+	asAdmin("alpha", "weir", "CREATE ROLE reader")
+	want(r.alpha, "reader", "42501")
+	run(t, a, "GRANT", "GRANT SELECT ON zanzibar_bills TO reader")
+	want(r.alpha, "reader", "")
+	run(t, a, "REVOKE", "REVOKE SELECT ON zanzibar_bills FROM reader")
+	want(r.alpha, "reader", "42501")
+
+	asAdmin("alpha", "ab", "CREATE ROLE analyst")
+	run(t, a, "GRANT", "GRANT SELECT ON zanzibar_bills TO analyst")
+	asAdmin("beta", "weir", "CREATE ROLE analyst")
+	want(r.beta, "analyst", "42501")
 }
 
 // testNames checks that sessions, validators, routines and verifiers know the database's name.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"weir/client"
 	"weir/cmd/internal/cli"
 	"weir/internal/term"
 	"weir/node/authn"
@@ -33,7 +35,7 @@ func tokenCreateCommand(sh *shell) *cobra.Command {
 		Short: "Create a token and print it once",
 		Long: "Prints a new token, which cannot be displayed again. With --relation it is valid only\n" +
 			"for queries, changefeeds and proofs over those relations, subject to the role's\n" +
-			"privileges.\n" +
+			"privileges, and only in one database.\n" +
 			"\n" +
 			"With --subject it identifies one of the customers who share the role, for\n" +
 			"current_subject(). The home stores only one key for all of them. The token is also the\n" +
@@ -50,6 +52,13 @@ func tokenCreateCommand(sh *shell) *cobra.Command {
 			if cmd.Flags().Changed("relation") && (len(t.Relations) == 0 ||
 				slices.Contains(t.Relations, "")) {
 				return cli.Usagef("--relation is empty") // must not be taken to mean all relations
+			}
+			if cmd.Flags().Changed("database") {
+				name, err := client.PrivateName(t.Database)
+				if err != nil {
+					return cli.Usage(err)
+				}
+				t.Database = cmp.Or(name, client.SharedDatabase)
 			}
 			if valid < 0 {
 				return cli.Usagef("--valid must not be negative")
@@ -78,6 +87,8 @@ func tokenCreateCommand(sh *shell) *cobra.Command {
 	cmd.Flags().StringVar(&t.Role, "role", "", "role as which the token authenticates")
 	cmd.Flags().StringSliceVar(&t.Relations, "relation", nil,
 		"relation that the token may read; can be repeated (default: all that the role may read)")
+	cmd.Flags().StringVarP(&t.Database, "database", "d", "",
+		"only database in which it is valid (default: all, or with --relation the shared one)")
 	cmd.Flags().DurationVar(&valid, "valid", 0,
 		"how long it is valid, such as 720h (default: until revoked, or 24h with --subject)")
 	cmd.Flags().StringVar(&subject, "subject", "",
@@ -90,11 +101,12 @@ type tokenInfo struct {
 	ID        string   `json:"id"`
 	Role      string   `json:"role"`
 	Relations []string `json:"relations,omitempty"`
+	Database  string   `json:"database,omitempty"`
 	Expires   string   `json:"expires,omitempty"`
 }
 
 func describeToken(t authn.Token) tokenInfo {
-	s := tokenInfo{ID: t.ID(), Role: t.Role, Relations: t.Relations}
+	s := tokenInfo{ID: t.ID(), Role: t.Role, Relations: t.Relations, Database: t.OnlyIn()}
 	if !t.Expires.IsZero() {
 		s.Expires = t.Expires.UTC().Format(time.RFC3339)
 	}
@@ -105,7 +117,7 @@ func tokenListCommand(sh *shell) *cobra.Command {
 	return &cobra.Command{
 		Use:     "list",
 		Short:   "List the tokens of a node",
-		Long:    "Lists the tokens in the home with their IDs, roles, relations and expiry times.",
+		Long:    "Lists the tokens in the home with their IDs, roles, limits and expiry times.",
 		Example: "  weir token list\n  weir token list --output json",
 		Args:    cobra.NoArgs,
 		RunE: inHome(sh.accessHome, func(home string, _ []string) error {
@@ -119,10 +131,11 @@ func tokenListCommand(sh *shell) *cobra.Command {
 				list = append(list, s)
 				cells = append(cells, []string{
 					s.ID, term.Printable(s.Role), term.Printable(strings.Join(s.Relations, ", ")), s.Expires,
+					term.Printable(s.Database),
 				})
 			}
 			return sh.print(list, func() {
-				term.Table(sh.out, []string{"id", "role", "relations", "expires"}, cells, nil)
+				term.Table(sh.out, []string{"id", "role", "relations", "expires", "database"}, cells, nil)
 			})
 		}),
 	}

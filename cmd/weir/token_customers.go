@@ -19,8 +19,8 @@ const customerTokenLife = 24 * time.Hour
 func (sh *shell) issueCustomerTokens(
 	in io.Reader, t authn.Token, subject string, valid time.Duration,
 ) error {
-	if t.Relations != nil {
-		return cli.Usagef("--subject cannot be combined with --relation")
+	if t.OnlyIn() != "" {
+		return cli.Usagef("--subject cannot be combined with --relation or --database")
 	}
 	home, err := sh.accessHome()
 	if err != nil {

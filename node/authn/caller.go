@@ -1,10 +1,12 @@
 package authn
 
 import (
+	"cmp"
 	"context"
 	"net/url"
 	"time"
 
+	"weir/client"
 	"weir/client/api"
 	"weir/node/oidc"
 )
@@ -34,7 +36,21 @@ func (c Caller) checkExpiry() *api.Error {
 	return nil
 }
 
-type callerKey struct{}
+type (
+	callerKey   struct{}
+	databaseKey struct{}
+)
+
+// InDatabase returns the context of a request to a private database.
+func InDatabase(ctx context.Context, name string) context.Context {
+	return context.WithValue(ctx, databaseKey{}, name)
+}
+
+// databaseOf returns the name of the database that a request addresses.
+func databaseOf(ctx context.Context) string {
+	name, _ := ctx.Value(databaseKey{}).(string)
+	return cmp.Or(name, client.SharedDatabase)
+}
 
 // withCaller returns a context that carries c.
 func withCaller(ctx context.Context, c Caller) context.Context {

@@ -154,6 +154,13 @@ func (d *Authenticator) bearer(r *http.Request, text string) (Caller, *api.Error
 		if apiErr != nil {
 			return Caller{}, apiErr
 		}
+		if only := t.OnlyIn(); only != "" && only != databaseOf(r.Context()) {
+			return c, &api.Error{
+				Status: http.StatusForbidden, SQLState: "42501",
+				Message: "the token is for another database",
+				Hint:    "That was chosen with weir token create --database, or --relation.",
+			}
+		}
 		if t.Relations != nil && !isOpen(r.URL.Path) &&
 			!slices.Contains(scopedRoutes, r.URL.Path) {
 			return c, &api.Error{

@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -16,9 +17,9 @@ import (
 )
 
 // A ticket stands in for a bearer token in the URL of a changefeed, where it may be logged. It
-// opens one relation or query, only for TicketLife, and only while its token is valid. The node
-// stores nothing: a ticket is TOKEN_ID.EXPIRY.MAC, where the MAC also covers the feed and the
-// token's digest.
+// opens one relation or query of one database, only for TicketLife, and only while its token is
+// valid. The node stores nothing: a ticket is TOKEN_ID.EXPIRY.MAC, where the MAC also covers the
+// feed and the token's digest.
 
 // TicketLife is how long a ticket can open its changefeed. An open changefeed outlives it.
 const TicketLife = time.Minute
@@ -32,9 +33,17 @@ const noTicket = "none"
 func IssueTicket(ctx context.Context, feed url.Values) api.Ticket {
 	t := api.Ticket{Ticket: noTicket, ExpiresIn: int(TicketLife.Seconds())}
 	if sign := CallerOf(ctx).signTicket; sign != nil {
-		t.Ticket = sign(feed, time.Now().Add(TicketLife).Unix())
+		t.Ticket = sign(withDatabase(ctx, feed), time.Now().Add(TicketLife).Unix())
 	}
 	return t
+}
+
+// withDatabase returns the parameters of a feed together with the database of its request.
+func withDatabase(ctx context.Context, feed url.Values) url.Values {
+	all := url.Values{}
+	maps.Copy(all, feed)
+	all.Set("database", databaseOf(ctx))
+	return all
 }
 
 func (d *Authenticator) ticket(t Token, feed url.Values, expires int64) string {
@@ -44,7 +53,7 @@ func (d *Authenticator) ticket(t Token, feed url.Values, expires int64) string {
 func (d *Authenticator) signTicket(id, digest string, feed url.Values, expires int64) string {
 	key := sha256.Sum256(append([]byte("weir/tickets"), d.secret...))
 	mac := hmac.New(sha256.New, key[:])
-	fmt.Fprintf(mac, "%s %d %q %q %q %q", digest, expires,
+	fmt.Fprintf(mac, "%s %d %q %q %q %q %q", digest, expires, feed.Get("database"),
 		feed.Get("relation"), feed.Get("query"), feed.Get("params"), api.ParseSearchPath(feed))
 	return fmt.Sprintf("%s.%d.%s", id, expires, base64.RawURLEncoding.EncodeToString(mac.Sum(nil)))
 }
@@ -65,8 +74,9 @@ func (d *Authenticator) redeem(r *http.Request, ticket string, arrived time.Time
 	id, rest, _ := strings.Cut(ticket, ".")
 	expiry, _, _ := strings.Cut(rest, ".")
 	expires, _ := strconv.ParseInt(expiry, 10, 64) // a malformed ticket fails the comparison
+	feed := withDatabase(r.Context(), r.URL.Query())
 	if d.Provider != nil && strings.HasPrefix(id, oidcTicketPrefix) &&
-		hmac.Equal([]byte(ticket), []byte(d.signTicket(id, id, r.URL.Query(), expires))) {
+		hmac.Equal([]byte(ticket), []byte(d.signTicket(id, id, feed, expires))) {
 		if arrived.Unix() > expires {
 			return Caller{}, unauthorized("the ticket has expired", hint)
 		}
@@ -74,7 +84,7 @@ func (d *Authenticator) redeem(r *http.Request, ticket string, arrived time.Time
 	}
 	if payload, ok := strings.CutPrefix(id, customerTicketPrefix); ok {
 		c, _, refusal := d.customerHolder(payload, func(key string) bool {
-			return hmac.Equal([]byte(ticket), []byte(d.signTicket(id, key+payload, r.URL.Query(), expires)))
+			return hmac.Equal([]byte(ticket), []byte(d.signTicket(id, key+payload, feed, expires)))
 		})
 		if c.Role != "" && arrived.Unix() > expires {
 			return Caller{}, unauthorized("the ticket has expired", hint)
@@ -83,7 +93,7 @@ func (d *Authenticator) redeem(r *http.Request, ticket string, arrived time.Time
 		}
 	}
 	for _, t := range d.tokens.read() {
-		if t.ID() != id || !hmac.Equal([]byte(ticket), []byte(d.ticket(t, r.URL.Query(), expires))) {
+		if t.ID() != id || !hmac.Equal([]byte(ticket), []byte(d.ticket(t, feed, expires))) {
 			continue
 		}
 		if arrived.Unix() > expires {

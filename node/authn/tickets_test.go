@@ -15,6 +15,53 @@ import (
 
 func TestTickets(t *testing.T) { synctest.Test(t, testTickets) }
 
+// The pairs of an organisation have relations of the same names, so a token or a ticket for one of
+// them must not open the others.
+func TestTokensAndTicketsKeepToTheirDatabase(t *testing.T) {
+	home, secrets := newHome(t), map[string]string{}
+	for name, token := range map[string]authn.Token{
+		"weir ab cd": {Role: "ann"},
+		"weir":       {Role: "ann", Relations: []string{"a"}},
+		"ab":         {Role: "ann", Relations: []string{"a"}, Database: "ab"},
+		"cd":         {Role: "ann", Database: "cd"},
+	} {
+		secret, _, err := authn.CreateToken(home, token)
+		if err != nil {
+			t.Fatal(err)
+		}
+		secrets[name] = secret
+	}
+	d, err := authn.Open(home, &config.Access{}, slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	ask := func(database, target, authorization string) (ticket string) {
+		r := httptest.NewRequest("GET", target, nil)
+		if r.Header.Set("Authorization", authorization); database != "weir" {
+			r = r.WithContext(authn.InDatabase(r.Context(), database))
+		}
+		d.Handler(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			ticket = authn.IssueTicket(r.Context(), r.URL.Query()).Ticket
+		})).ServeHTTP(httptest.NewRecorder(), r)
+		return ticket
+	}
+	databases := []string{"weir", "ab", "cd"}
+	for valid, secret := range secrets {
+		for _, in := range databases {
+			ticket := ask(in, "/v1/tickets?relation=a", "Bearer "+secret)
+			if (ticket != "") != strings.Contains(valid, in) {
+				t.Errorf("the token for %s gets %q in %s", valid, ticket, in)
+			}
+			for _, other := range databases {
+				opens := ask(other, "/v1/changes?relation=a&database="+in+"&ticket="+ticket, "") != ""
+				if opens != (ticket != "" && other == in) {
+					t.Errorf("a ticket for %s opens a feed in %s: %t", in, other, opens)
+				}
+			}
+		}
+	}
+}
+
 func testTickets(t *testing.T) {
 	home := newHome(t)
 	secret, token, err := authn.CreateToken(home, authn.Token{Role: "ann", Relations: []string{"a"}})

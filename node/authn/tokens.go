@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"weir/client"
 )
 
 // TokensFile holds the digests of bearer tokens.
@@ -33,6 +35,17 @@ type Token struct {
 	Role      string    `json:"role"`
 	Relations []string  `json:"relations,omitzero"` // limits what it may read; nil: no limit
 	Expires   time.Time `json:"expires,omitzero"`   // zero means never
+	// Database is the only one in which the token is valid. If it is empty, that is the shared one for
+	// a token with Relations, whose names mean nothing in another, and otherwise there is no limit.
+	Database string `json:"database,omitzero"`
+}
+
+// OnlyIn returns the only database in which a token is valid, or "" for all.
+func (t Token) OnlyIn() string {
+	if t.Database == "" && t.Relations != nil {
+		return client.SharedDatabase
+	}
+	return t.Database
 }
 
 // ID returns the short identifier of a token.
