@@ -26,7 +26,7 @@ type databaseRouter struct {
 func (r databaseRouter) NewSession(ctx context.Context, p pgwire.StartupParams) (
 	pgwire.Session, error,
 ) {
-	if !r.databases.exists(p.Database) {
+	if !r.databases.claims(p.Database) {
 		return r.shared.NewSession(ctx, p) // which refuses all names but its own
 	}
 	db, err := r.databases.find(ctx, p.Database, p.User)

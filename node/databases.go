@@ -270,6 +270,14 @@ func (d *databases) exists(name string) bool {
 	return d.Snapshot() != nil && d.registry().Database(name) != nil
 }
 
+// claims reports whether a name is or was that of a private database. The clients of a dropped one
+// must not reach the shared database because their role has the same name.
+func (d *databases) claims(name string) bool {
+	var unreadable error // the shared database will report it
+	defer app.Recover(&unreadable)
+	return d.exists(name) || d.Snapshot() != nil && d.registry().HasNamed(name)
+}
+
 // find returns a database for a client. A node serves one only to the members for which it acts,
 // so a member that leaves keeps no access through the nodes of the others.
 func (d *databases) find(ctx context.Context, name, role string) (_ *database, err error) {

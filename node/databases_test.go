@@ -259,6 +259,16 @@ func (r *rivals) testSubRoles(t *testing.T) {
 	run(t, a, "GRANT", "GRANT SELECT ON zanzibar_bills TO analyst")
 	asAdmin("beta", "weir", "CREATE ROLE analyst")
 	want(r.beta, "analyst", "42501")
+
+	// A role's name stands for the shared database, but not for the clients of a dropped one.
+	shared := r.alpha.mustOpen(t, "alpha", "weir")
+	run(t, shared, "CREATE DATABASE", "CREATE DATABASE shop")
+	asAdmin("alpha", "weir", "CREATE ROLE shop")
+	run(t, shared, "DROP DATABASE", "DROP DATABASE shop")
+	if _, state := r.alpha.open(t, "shop", "shop"); state != "3D000" {
+		t.Errorf("shop connects to its dropped database with %q", state)
+	}
+	r.alpha.mustOpen(t, "reader", "reader")
 }
 
 // testNames checks that sessions, validators, routines and verifiers know the database's name.

@@ -98,9 +98,11 @@ func (s *State) newDatabase(name string, r registry.Roster) (*registry.Database,
 	switch {
 	case err != nil:
 		return nil, rejection(err)
-	case isRole || slices.Contains(SharedNames, name):
-		return nil, tx.RejectSQL("42P04", txt.Quote(name)+" is a name of the shared database, "+
-			"as is that of every role")
+	case slices.Contains(SharedNames, name):
+		return nil, tx.RejectSQL("42P04", txt.Quote(name)+" is a name of the shared database")
+	case isRole: // after 42P04, tools would connect and so write to the shared database
+		return nil, tx.RejectSQL("42939", txt.Quote(name)+" is reserved for the shared database, "+
+			"as is the name of every role")
 	case name == "" || len(name) > comet.MaxDatabaseName || strings.Trim(name, nameCharacters) != "":
 		return nil, tx.RejectSQL("42602", txt.Sprintf("the name of a database has 1 to %d ASCII "+
 			"letters, digits, hyphens and underscores", comet.MaxDatabaseName))

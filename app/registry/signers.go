@@ -2,6 +2,7 @@ package registry
 
 import (
 	"encoding/binary"
+	"math"
 
 	"weir/internal/canon"
 	"weir/ledger/comet"
@@ -34,6 +35,15 @@ func (r Registry) PutSigners(name string, height int64, s Signers) {
 		b = comet.AppendSet(b, s.Set)
 	}
 	r.Set(signersKey(name, height), b)
+}
+
+// HasNamed reports whether a private database of a name has ever begun.
+func (r Registry) HasNamed(name string) (found bool) {
+	r.Scan(signersKey(name, math.MaxInt64), signersKey(name, 0), func(_, _ []byte) bool {
+		found = name != SharedName
+		return false
+	})
+	return found
 }
 
 // AsOf is a registry after one block of its network. Every later state gives the same answers, so

@@ -28,7 +28,7 @@ func TestVotesOnADatabase(t *testing.T) {
 	w := newDatabase(t, "")
 	for _, step := range []struct{ signer, text, want string }{
 		{"alpha", "CREATE DATABASE weir", "42P04"},
-		{"alpha", "CREATE DATABASE beta", "42P04"},
+		{"alpha", "CREATE DATABASE beta", "42939"},
 		{"alpha", `CREATE DATABASE "a/b"`, "42602"},
 		{"alpha", "CREATE DATABASE db LOCALE 'de'", "0A000"},
 		{"alpha", create + "'beta, gamma'", "22023"},
