@@ -194,7 +194,11 @@ func (d *databases) register(ctx context.Context, org string) {
 	if err == nil {
 		err = d.execute(ctx, org, id.Registration())
 	}
-	if _, registered := d.registry().Signer(org); err != nil && !registered && ctx.Err() == nil {
+	if _, registered := d.registry().Signer(org); registered {
+		if id != nil && d.registry().Recipient(id.Signer()) == nil {
+			_ = d.keys.SetAside(id) // the log names the missing key in any case
+		}
+	} else if err != nil && ctx.Err() == nil {
 		d.shared.opts.Log.Error("cannot register the database key", "organisation", org, "err", err)
 		time.AfterFunc(openingWait, func() { d.register(ctx, org) })
 	}
@@ -264,6 +268,14 @@ func (d *databases) exists(name string) bool {
 	var unreadable error // the shared database will report it
 	defer app.Recover(&unreadable)
 	return d.Snapshot() != nil && d.registry().Database(name) != nil
+}
+
+// claims reports whether a name is or was that of a private database. The clients of a dropped one
+// must not reach the shared database because their role has the same name.
+func (d *databases) claims(name string) bool {
+	var unreadable error // the shared database will report it
+	defer app.Recover(&unreadable)
+	return d.exists(name) || d.Snapshot() != nil && d.registry().HasNamed(name)
 }
 
 // find returns a database for a client. A node serves one only to the members for which it acts,

@@ -28,7 +28,7 @@ func TestVotesOnADatabase(t *testing.T) {
 	w := newDatabase(t, "")
 	for _, step := range []struct{ signer, text, want string }{
 		{"alpha", "CREATE DATABASE weir", "42P04"},
-		{"alpha", "CREATE DATABASE beta", "42P04"},
+		{"alpha", "CREATE DATABASE beta", "42939"},
 		{"alpha", `CREATE DATABASE "a/b"`, "42602"},
 		{"alpha", "CREATE DATABASE db LOCALE 'de'", "0A000"},
 		{"alpha", create + "'beta, gamma'", "22023"},
@@ -107,6 +107,20 @@ func TestDatabaseKeys(t *testing.T) {
 			t.Errorf("%s: %.40s: %s, want %s", step.signer, step.text, got, step.want)
 		}
 	}
+}
+
+func TestLimitOfNewDatabaseKeys(t *testing.T) {
+	w := newWorld(t)
+	for range members.MaxKeyBurst {
+		w.newSecret("alpha")
+	}
+	more := (&Secret{1}).Identity("alpha").Registration()
+	if got := w.exec("alpha", "alpha", more); got != "53400" {
+		t.Errorf("beyond the burst: SQLSTATE %q", got)
+	}
+	w.newSecret("beta")
+	w.block(members.KeyInterval)
+	w.must("alpha", more)
 }
 
 func TestLimitsOfDatabases(t *testing.T) {
