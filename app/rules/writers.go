@@ -9,6 +9,7 @@ import (
 	"weir/app/units"
 	"weir/ledger/wire"
 	"weir/stream/catalog"
+	"weir/stream/expr"
 	"weir/stream/sql/parse"
 )
 
@@ -45,9 +46,14 @@ type access struct {
 type writeGraph struct {
 	objects map[uint32]catalog.Object
 	// causes has for each object those whose call or change can call or change it. Those under 0 can
-	// do that to any.
+	// do that to any. An id with the bit evaluated stands for reading a view, or using a domain.
 	causes map[uint32][]uint32
+	// parents has the tables whose changes run the action of a foreign key.
+	parents map[uint32]bool
 }
+
+// evaluated is set in no id.
+const evaluated = 1 << 31
 
 // writers returns who can change a collective's relation, by a privilege on it or on another of the
 // owner's objects.
@@ -58,17 +64,20 @@ func (r *rulesReader) writers(table *catalog.Relation) (out []Writer) {
 	g, seen := r.writeGraph(table.Owner), map[uint32]bool{}
 	g.objects[table.ID] = catalog.Object{Relation: table} // the network pins nothing that it inherits
 	for left := append([]uint32{table.ID}, g.causes[0]...); len(left) > 0; left = left[1:] {
-		o := g.objects[left[0]]
-		if !o.Exists() || seen[o.ID()] {
+		id := left[0]
+		if seen[id] {
 			continue
 		}
-		seen[o.ID()], left = true, append(left, g.causes[o.ID()]...)
-		if f := o.Function; o.Owner() != table.Owner || f != nil && !f.Routine().Definer {
-			continue // it does not lend the owner's privileges
-		}
-		through := ""
-		if o.ID() != table.ID {
+		seen[id], left = true, append(left, g.causes[id]...)
+		o, through := g.objects[id], ""
+		if id != table.ID {
 			through = o.Named().Name
+		}
+		switch f := o.Function; {
+		case o.Owner() != table.Owner && g.parents[id]: // an action needs no privilege on its table
+			out = append(out, Writer{o.Owner(), through})
+		case o.Owner() != table.Owner || f != nil && (!f.IsRoutine() || !f.Routine().Definer):
+			continue // it does not lend the owner's privileges
 		}
 		for _, role := range r.grantees(o) {
 			out = append(out, Writer{role, through})
@@ -87,7 +96,7 @@ func (r *rulesReader) writeGraph(owner string) *writeGraph {
 	if g := r.access.pinned[owner]; g != nil {
 		return g
 	}
-	g := &writeGraph{map[uint32]catalog.Object{}, map[uint32][]uint32{}}
+	g := &writeGraph{map[uint32]catalog.Object{}, map[uint32][]uint32{}, map[uint32]bool{}}
 	r.access.pinned[owner] = g
 	key, named := append([]byte{kindPins}, owner...), map[string][]catalog.Object{}
 	for _, e := range r.entries(authUnit, key, append(slices.Clone(key), 0)) {
@@ -104,43 +113,87 @@ func (r *rulesReader) writeGraph(owner string) *writeGraph {
 	}
 	for _, id := range slices.Sorted(maps.Keys(g.objects)) {
 		if o := g.objects[id]; o.Relation != nil {
-			g.addRelation(o)
-		} else if o.Function.IsRoutine() {
-			g.addRoutine(o.Function, named)
+			g.addRelation(o, named)
+		} else if g.addEvaluated(o.Reads(), id); o.Function.IsRoutine() {
+			g.addSource(o.Function.Routine().Source, id, named)
 		}
 	}
 	return g
 }
 
-func (g *writeGraph) addRelation(o catalog.Object) {
+// addEvaluated adds that something calls the functions among some objects, and reads the others.
+func (g *writeGraph) addEvaluated(ids []uint32, by uint32) {
+	for _, id := range ids {
+		if g.objects[id].Function == nil {
+			id |= evaluated
+		}
+		g.causes[id] = append(g.causes[id], by)
+	}
+}
+
+func (g *writeGraph) addRelation(o catalog.Object, named map[string][]catalog.Object) {
 	def := o.Relation
 	for _, t := range def.Triggers() {
 		g.causes[t.Function] = append(g.causes[t.Function], def.ID)
+		g.addSource(t.When, def.ID, named)
 	}
 	passive := func(a catalog.Action) bool { return a == catalog.NoAction || a == catalog.Restrict }
 	for _, key := range def.References {
 		if !passive(key.OnDelete) || !passive(key.OnUpdate) {
-			g.causes[def.ID] = append(g.causes[def.ID], key.Parent)
+			g.causes[def.ID], g.parents[key.Parent] = append(g.causes[def.ID], key.Parent), true
 		}
 	}
-	if def.Kind == catalog.PlainView {
+	switch uses := append(o.Reads(), storedCalls(def)...); def.Kind {
+	case catalog.PlainView:
 		for _, id := range o.Reads() {
 			g.causes[id] = append(g.causes[id], def.ID)
 		}
+		g.addEvaluated([]uint32{def.ID}, def.ID)
+		fallthrough
+	case catalog.Enum:
+		g.addEvaluated(uses, def.ID|evaluated)
+	case catalog.Table, catalog.Stream:
+		g.addEvaluated(uses, def.ID)
 	}
 }
 
-// addRoutine adds what the source of a routine may call or write, in whichever schema.
-func (g *writeGraph) addRoutine(f *catalog.Function, named map[string][]catalog.Object) {
-	tokens, err := parse.Tokens(f.Routine().Source)
+// storedCalls returns the routines that the defaults and checks of a relation call.
+func storedCalls(def *catalog.Relation) (ids []uint32) {
+	add := func(code []byte) {
+		if e, _, err := expr.DecodeExpr(code); err == nil {
+			expr.Walk(e, func(e expr.Expr) bool {
+				if id := expr.RoutineOf(e); id != 0 {
+					ids = append(ids, id)
+				}
+				return true
+			})
+		}
+	}
+	for _, c := range def.Columns {
+		add(c.Default)
+	}
+	for _, c := range def.Checks {
+		add(c.Expr)
+	}
+	return ids
+}
+
+// addSource adds what the source of a routine or the condition of a trigger may call, read or
+// write, in whichever schema.
+func (g *writeGraph) addSource(source string, of uint32, named map[string][]catalog.Object) {
+	tokens, err := parse.Tokens(source)
 	if err != nil || slices.ContainsFunc(tokens, oneOf("execute")) {
-		g.causes[0] = append(g.causes[0], f.ID)
+		g.causes[0] = append(g.causes[0], of)
 	}
 	isTarget, linked := false, map[uint32]bool{}
 	for i, t := range tokens {
 		for _, o := range named[t.Text] {
-			if isName(t) && (isTarget || o.Function != nil) && !linked[o.ID()] {
-				linked[o.ID()], g.causes[o.ID()] = true, append(g.causes[o.ID()], f.ID)
+			id := o.ID()
+			if !isTarget && o.Function == nil {
+				id |= evaluated
+			}
+			if isName(t) && !linked[id] {
+				linked[id], g.causes[id] = true, append(g.causes[id], of)
 			}
 		}
 		_, qualifies := skip(tokens[i+1:], ".")
