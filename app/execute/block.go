@@ -113,7 +113,9 @@ func Begin(
 	b.x.Engine.SetPast(b.pastWatermark)
 	b.links = unit(units.KindLinks)
 	b.findPeriodCopies()
-	b.retention = &logRetention{x, b.ledger, unit(units.KindRetention), b.height, b.now, &b.changed}
+	b.retention = &logRetention{
+		x, b.ledger, unit(units.KindRetention), b.height, b.now, &b.changed, b.lapses.logged,
+	}
 	return &Block{b, blockExecutor{blockState: b, wants: wants}, blockMaintenance{
 		blockState: b, head: head, training: unit(units.KindTraining),
 		evidence: x.Params.EvidenceMS, fillRows: b.fillLeft,

@@ -22,8 +22,9 @@ type logRetention struct {
 	Ledger  *ledger.Block
 	Leaves  *replicated.Overlay // the retention unit, with segments and erasures
 	Height  int64
-	Now     int64 // block time, in Unix microseconds
-	Changed *bool // set when replicated state is written
+	Now     int64           // block time, in Unix microseconds
+	Changed *bool           // set when replicated state is written
+	Expired map[uint32]bool // receives the streams that lose rows
 }
 
 // RetentionSegments is the maximum number of log segments that one block expires. The rest wait for
@@ -127,7 +128,7 @@ func (k *logRetention) expire(id uint32, n int) {
 	invariant.Check(k.Ledger.Log(units.Log(id)).Kept() == kept, "segments of stream %d", id)
 	k.State.RaiseCompleteFrom(id, kept.Offset)
 	k.dropErased(id, kept.From)
-	*k.Changed = true
+	*k.Changed, k.Expired[id] = true, true
 }
 
 // ExpireBefore deletes the leaves of a log before one, and splits the segment that has it. It does

@@ -58,7 +58,7 @@ func (x *voteExecutor) Try(text string) *tx.Reject {
 }
 
 // Written implements members.Executor.
-func (x *voteExecutor) Written(table uint32) bool { return x.b.rowsChanged(table) }
+func (x *voteExecutor) Written(table uint32) bool { return x.b.contentsChanged(table) }
 
 // scriptEffect is a validated script, and the vote that has decided it, if any.
 type scriptEffect struct {
@@ -77,7 +77,7 @@ func (e scriptEffect) apply(*blockState, int) (out tx.OpResult) {
 // runApproved validates an approved script, which must use the objects that it was proposed with.
 func (r *scriptRun) runApproved() ([]effect, *tx.Reject) {
 	c, before := r.s.Members().Joint(), r.s.Catalog()
-	if cause := c.Outdated(before, r.sc.ID, r.rowsChanged); cause != "" {
+	if cause := c.Outdated(before, r.sc.ID, r.contentsChanged); cause != "" {
 		return nil, r.lapse(cause)
 	}
 	r.auth.Delete(auth.SubjectKey(r.sc.ID)) // the name that is reserved for it

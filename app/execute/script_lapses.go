@@ -48,6 +48,34 @@ func (b *blockState) rowsChanged(id uint32) bool {
 	return rows.Mark() > b.lapses.agreed[id] && len(rows.Net()) > 0
 }
 
+// contentsChanged is rowsChanged for all that a script can read of a relation, which includes the
+// history of a table.
+func (b *blockState) contentsChanged(id uint32) bool {
+	if b.rowsChanged(id) {
+		return true
+	}
+	def := b.x.Catalog.ByID(id)
+	return def != nil && def.Versioned && !b.x.Rules.Has(legacy.ScriptsWatchNames) &&
+		b.rowsChanged(b.x.Catalog.HistoryOf(def).ID)
+}
+
+// viewChanged makes the scripts lapse that read a materialized view, unless the change follows from
+// rows that the script of a collective has written.
+func (b *blockState) viewChanged(id uint32) {
+	defer func(budget *batch.Budget) { b.s.Budget = budget }(b.s.Budget)
+	b.s.Budget = nil // no transaction pays for the proposals of others
+	if b.x.Rules.Has(legacy.ScriptsWatchNames) || len(b.auth.Keys(auth.WatchPrefix(id))) == 0 {
+		return
+	}
+	agreed := func(r *catalog.Relation) bool {
+		return b.lapses.agreed[r.ID] > 0 && len(b.segment[r.ID]) > 0
+	}
+	view := b.x.Catalog.ByID(id)
+	if view == nil || !slices.ContainsFunc(b.x.Catalog.SourcesBelow(view), agreed) {
+		joint.Context{Auth: b.auth}.RowsChanged(id)
+	}
+}
+
 // agreedWrites returns how often the script has written to each table of its collectives.
 func (r *scriptRun) agreedWrites() map[uint32]int {
 	writes, c := map[uint32]int{}, r.s.Members().Joint()
@@ -135,7 +163,7 @@ func (b *blockState) closeLapsed() {
 	})
 	slices.Sort(changed)
 	for _, id := range slices.Compact(changed) {
-		if len(b.auth.Keys(auth.WatchPrefix(id))) > 0 && b.rowsChanged(id) {
+		if len(b.auth.Keys(auth.WatchPrefix(id))) > 0 && b.contentsChanged(id) {
 			joint.Context{Auth: b.auth}.RowsChanged(id)
 		}
 	}

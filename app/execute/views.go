@@ -205,6 +205,7 @@ func (b *blockState) putDefinition(def *catalog.Relation) {
 func (b *blockState) recordView(v *engine.ViewResult) {
 	if len(v.Changes) > 0 {
 		b.changes[v.ID] += len(v.Changes)
+		b.viewChanged(v.ID)
 	}
 	b.recordWatermark(v)
 	b.countLeftOut(v.ID, uint64(v.LeftOut))
@@ -249,6 +250,7 @@ func (b *blockState) clear(id uint32) {
 	o := replicated.NewOverlay(b.ledger.Reader(b.x.RowsOf(id)))
 	writeset.ClearPrefix(o, []byte{units.Tag})
 	b.applyWrites(b.writesOf(id, o.Net()))
+	b.viewChanged(id)
 }
 
 // saveStatuses writes the status leaves that the block has changed.

@@ -51,6 +51,20 @@ func identityToReaders(o catalog.Object) catalog.Digest {
 	return sha256.Sum256(append(b, name.Name+"\x00"+o.Owner()...))
 }
 
+// withGroups extends the digest of a plain view or a function by the groups of its owner, if it has
+// any. They select the policies under which the object reads.
+func (c Context) withGroups(o catalog.Object, digest catalog.Digest) catalog.Digest {
+	if o.Function == nil && o.Relation.Kind != catalog.PlainView {
+		return digest
+	}
+	groups, err := auth.Groups(c.Auth, o.Owner())
+	invariant.Check(err == nil, "the groups of %q cannot be read: %v", o.Owner(), err)
+	if len(groups) == 0 {
+		return digest
+	}
+	return sha256.Sum256(append(digest[:], strings.Join(groups, "\x00")...))
+}
+
 // ChangesInput reports whether a script that names an organisation's table, stream or type would no
 // longer find it as it was.
 func (c Context) ChangesInput(was, now catalog.Object) bool {
@@ -105,16 +119,22 @@ func (c Context) RowsChanged(table uint32) {
 func (c Context) Outdated(
 	cat *catalog.Catalog, proposal int64, written func(relation uint32) bool,
 ) string {
-	for _, d := range c.Load(proposal) {
+	list := c.Load(proposal)
+	for _, d := range list {
 		o := cat.Upcoming(d.ID)
+		differs := func(digest catalog.Digest) bool {
+			if !list.Legacy() {
+				digest = c.withGroups(o, digest)
+			}
+			return digest != d.Digest
+		}
 		switch c.pay(o); {
 		case d.Digest == catalog.Digest{}:
 		case !o.Exists():
 			return "an object that it uses has been dropped"
-		case d.Digest != o.Identity() && d.Digest != o.MeaningToReaders() &&
-			d.Digest != identityToReaders(o):
+		case differs(o.Identity()) && differs(o.MeaningToReaders()) && differs(identityToReaders(o)):
 			return Describe(cat, o) + " has been changed"
-		case d.WatchesRows() && (d.Storage != o.Relation.StorageID() || written(d.ID) ||
+		case d.WatchesRows() && (d.Storage != cat.ByID(d.ID).StorageID() || written(d.ID) ||
 			c.Auth.Get(auth.WatchKey(d.ID, proposal)) == nil):
 			return "the rows of " + Describe(cat, o) + " have been changed"
 		}

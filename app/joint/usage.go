@@ -45,6 +45,12 @@ func (c Context) Record(cat *catalog.Catalog, u Usage) Dependencies {
 		case has(named, id):
 			d.Digest = identityToReaders(o)
 		}
+		// A watermark, a rebuild or the switch to a new query changes a view, but not its inputs.
+		if r := cat.ByID(id); has(read, id) && r != nil && r.Kind == catalog.View &&
+			!(u.Timed && c.sharedView(o)) {
+			d.Storage = r.StorageID()
+		}
+		d.Digest = c.withGroups(o, d.Digest)
 		out = append(out, d)
 	}
 	return out
