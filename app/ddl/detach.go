@@ -6,6 +6,7 @@ import (
 	"weir/app/auth"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/protocol/feature"
 	"weir/stream/catalog"
 	"weir/stream/sql"
 )
@@ -115,6 +116,9 @@ func (d *Runner) detachedFrom(v *catalog.Relation, cutOff func(uint32) bool) *ca
 	}
 	if bindings != nil {
 		next.Options = v.Options.WithBindings(bindings)
+	}
+	if d.s.X.Rules.Supports(feature.CompleteRules) {
+		next.Options = next.Options.With(catalog.OptionDetached, "on")
 	}
 	return &next
 }

@@ -56,10 +56,20 @@ func (d *Runner) checkHandover(old, now *catalog.Relation) *tx.Reject {
 	if d.s.Member.Parties == nil || d.orgOf(old.Owner) == d.orgOf(now.Owner) {
 		return nil
 	}
-	if now.Kind == catalog.View {
-		return d.s.ViewWork.CheckViewCount(d.s.Catalog(), d.orgOf(now.Owner))
+	if now.Kind != catalog.View {
+		return d.checkAgreedServers(now)
 	}
-	return d.checkAgreedServers(now)
+	// The members would approve a text that does not say what the view computes.
+	gone := func(id uint32) bool { return !d.s.Catalog().Object(id).Exists() }
+	if d.s.X.Rules.Supports(feature.CompleteRules) &&
+		(now.IsDetached() || slices.ContainsFunc(catalog.Object{Relation: now}.Reads(), gone)) &&
+		d.s.Members().Joint().Collective(now.Owner) {
+		rej := tx.RejectSQL("42P17", txt.Sprintf("materialized view %q cannot be handed over, because "+
+			"it keeps a copy of a function or view that may have changed", now.Name))
+		rej.Hint = "Its owner can replace its query first."
+		return rej
+	}
+	return d.s.ViewWork.CheckViewCount(d.s.Catalog(), d.orgOf(now.Owner))
 }
 
 // checkAgreedServers rejects a script that links a collective's relation to the server of an

@@ -93,6 +93,8 @@ func (s *State) RecordDefinitions(
 		ended := ""
 		if (change == Dropped || change == Replaced) && s.Rules.Supports(feature.CompleteRules) {
 			ended = s.endedReads(before, was)
+		} else if change == Altered {
+			ended = s.copiedReads(was, now)
 		}
 		if rej := s.putDefinition(cat, now, s.Height, change, text, ended, by); rej != nil {
 			return rej
@@ -114,6 +116,33 @@ func (s *State) endedReads(cat *catalog.Catalog, o catalog.Object) string {
 	return rules.EndedReads(slices.DeleteFunc(ids, func(id uint32) bool {
 		return !cat.Object(id).Exists()
 	}))
+}
+
+// copiedReads lists the objects from which a statement has detached a view. An empty list says that
+// the view has lost all its copies, because its text was bound again.
+func (s *State) copiedReads(was, now catalog.Object) string {
+	if !now.Relation.IsDetached() {
+		if was.Relation.IsDetached() {
+			return rules.EndedReads(nil)
+		}
+		return ""
+	}
+	// The name of a plain view stays bound, so only Uses shows that it has gone.
+	lost := missing(was.Relation.Uses, now.Relation.Uses)
+	lost = append(lost, missing(was.Reads(), now.Reads())...)
+	if s.pay(len(was.Reads())); len(lost) == 0 {
+		return ""
+	}
+	return rules.EndedReads(lost)
+}
+
+// missing returns the ids that others lacks.
+func missing(ids, others []uint32) []uint32 {
+	others = slices.Sorted(slices.Values(others))
+	return slices.DeleteFunc(slices.Clone(ids), func(id uint32) bool {
+		_, found := slices.BinarySearch(others, id)
+		return found
+	})
 }
 
 // recordDetached notes the closing view in the history of its tables, if a change of one of them

@@ -52,7 +52,28 @@ func (r *rulesReader) follow(d *definition) {
 		d.Unknown, below.until = d.Unknown || !recorded, end[historyHeight].I
 		r.extend(ids, below)
 	}
+	r.followCopies(d, below)
 	r.followSources(d)
+}
+
+// followCopies follows the functions and plain views of which a detached view keeps copies, as they
+// were when it was detached. Before protocol version 5, that has left only names without objects.
+func (r *rulesReader) followCopies(d *definition, below span) {
+	for _, change := range d.past.detachments {
+		ids, _ := endedReads(change)
+		for _, id := range ids {
+			if o, reached := r.seen[id]; reached && !o.Exists() { // a name is bound to what was dropped
+				delete(r.seen, id)
+				delete(r.byID, id)
+			}
+		}
+		height := change[historyHeight].I
+		r.extend(ids, span{below.closed, earliest(below.inlined, height), height})
+	}
+	if d.isView() && !d.Former && !d.object.Relation.IsDetached() {
+		gone := func(id uint32) bool { return !r.seen[id].Exists() }
+		d.Unknown = d.Unknown || slices.ContainsFunc(d.object.Reads(), gone)
+	}
 }
 
 // extendEvaluated treats the materialized views whose queries a view evaluates itself as inlined.

@@ -52,6 +52,8 @@ type earlierFormulas struct {
 	superseded   []byte // the meanings of those that no later one contains, in hexadecimal
 	// ends are the changes that have replaced them.
 	ends [][]value.Datum
+	// detachments are the changes since which a formula in effect keeps copies of other objects.
+	detachments [][]value.Datum
 }
 
 // setHistory finds the formulas in effect, with the changes that have led to them. Unless since is
@@ -68,13 +70,21 @@ func (d *definition) setHistory(since int64) (out earlierFormulas) {
 	grows := !d.Formula && d.Collective() && last[historyOwner].S == d.Owner
 	approvers, present := textsOf(last[historyApprovers]), true
 	handedOver := false // to approve a handover is to approve all formulas that are then in effect
+	rebound := false    // a later change has ended the copies of this formula
 	for i, change := range slices.Backward(rows) {
 		if !handedOver {
 			d.approve(change)
 			approvers = common(approvers, textsOf(change[historyApprovers]))
 			handedOver = i > 0 && rows[i-1][historyOwner].S != change[historyOwner].S
 		}
-		if grows || change[historyChange].S == "alter" {
+		if change[historyChange].S == "alter" {
+			copied, recorded := endedReads(change)
+			if rebound = rebound || recorded && len(copied) == 0; recorded && !rebound {
+				out.detachments = append(out.detachments, change)
+			}
+			continue
+		}
+		if rebound = false; grows {
 			continue
 		}
 		text, height := change[historyText].S, change[historyHeight].I

@@ -56,7 +56,7 @@ type Rule struct {
 	// can only be added.
 	Writers []Writer
 	Final   bool
-	// Former is set if only earlier formulas or closed rows use it. It may have been dropped.
+	// Former is set if only earlier formulas, copies or closed rows use it. It may have been dropped.
 	Former bool
 	// Unknown is set if the history lacks what its earlier formulas have read, or the source of its
 	// closed rows. The rules then meet no demand.

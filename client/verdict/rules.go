@@ -41,8 +41,8 @@ type Rule struct {
 	// Writers says who can change the rows of a joint table without a script, and through what.
 	Writers []string `json:"writers,omitempty"`
 	Final   bool     `json:"final,omitempty"` // rows can only be added
-	// Former is set if only earlier formulas or closed rows use it, and Unknown if the history lacks
-	// what has computed its earlier rows.
+	// Former is set if only earlier formulas, copies or closed rows use it, and Unknown if the
+	// history lacks what has computed its earlier rows.
 	Former  bool `json:"former,omitempty"`
 	Unknown bool `json:"unknown,omitempty"`
 	// Text says in a phrase who can change the object, and who has approved it.
@@ -108,7 +108,7 @@ func (r *Rule) describe() string {
 		b.WriteString("; its rows are final")
 	}
 	if r.Former {
-		b.WriteString("; only earlier formulas or closed rows use it")
+		b.WriteString("; only earlier formulas, copies or closed rows use it")
 	}
 	return b.String()
 }

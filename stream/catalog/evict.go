@@ -9,6 +9,13 @@ import (
 // optionSevered marks a materialized view that has lost its query to a script; see Severed.
 const optionSevered = "weir.severed"
 
+// OptionDetached marks a materialized view whose plan has a copy of a function or a plain view that
+// it no longer follows. A new query ends that.
+const OptionDetached = "weir.detached"
+
+// IsDetached reports whether a view has OptionDetached. r may be nil.
+func (r *Relation) IsDetached() bool { return r != nil && r.Options.Get(OptionDetached) != "" }
+
 // IsSevered reports whether a view has only the rows that it had when it lost its query.
 func (r *Relation) IsSevered() bool { return r.Options.Get(optionSevered) != "" }
 

@@ -33,7 +33,7 @@ export interface Rule {
   writers?: string[];
   /** Whether rows can only be added. */
   final?: boolean;
-  /** Whether only earlier formulas or closed rows use it. It may have been dropped. */
+  /** Whether only earlier formulas, copies or closed rows use it. It may have been dropped. */
   former?: boolean;
   /** Whether the history lacks what has computed its earlier rows. No demand is then met. */
   unknown?: boolean;

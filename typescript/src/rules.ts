@@ -83,7 +83,7 @@ function describe(definition: Definition): Rule {
     phrases.push(`rows can come from the earlier formula of height ${formula.height}`);
   if (writers.length > 0) phrases.push(`can be written by ${writers.join(", ")}`);
   if (final) phrases.push("its rows are final");
-  if (former) phrases.push("only earlier formulas or closed rows use it");
+  if (former) phrases.push("only earlier formulas, copies or closed rows use it");
   return { ...rule, text: phrases.join("; ") };
 }
 

@@ -155,8 +155,8 @@ class Rules:
     """Identifies their meaning. Pass it to `verify` to accept no others."""
     objects: list[dict[str, Any]]
     """For each, its `kind`, `name`, `owner` and `sql`, and any `members`, `approvers`, `earlier`
-    formulas and `writers`. `former` marks one that only earlier formulas or closed rows use, and
-    `unknown` one whose history is incomplete."""
+    formulas and `writers`. `former` marks one that only earlier formulas, copies or closed rows
+    use, and `unknown` one whose history is incomplete."""
     sole: list[str]
     """The roles that can change a formula without anybody's approval."""
     computes: bool

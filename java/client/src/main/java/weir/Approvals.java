@@ -31,9 +31,10 @@ record Approvals(CatalogObject object, boolean collective, List<Object[]> change
    * @param firstCutover the height of the oldest FROM WINDOW or FROM HEIGHT among them, or 0
    * @param superseded the meanings of those that no later one contains, in hexadecimal
    * @param ends the changes that have replaced the earlier ones, or have parted the object from its closing view
+   * @param detached whether one of them keeps a copy of an object that it no longer follows
    */
   record Result(List<Long> proposals, List<String> approvers, List<String> earlier, long firstCutover,
-      String superseded, List<Object[]> ends) {}
+      String superseded, List<Object[]> ends, boolean detached) {}
 
   /** Returns the height of the first change, which is at least 1, or 0 if there is none. */
   long firstHeight() {
@@ -73,6 +74,8 @@ record Approvals(CatalogObject object, boolean collective, List<Object[]> change
     boolean grows = collective && !rows.isEmpty() && rows.get(rows.size() - 1)[OWNER].equals(object.owner())
         && object instanceof Definition d && (RulesReader.holdsRows(d) || d.kind() == Definition.TYPE);
     boolean handedOver = false;
+    boolean detached = false;
+    boolean rebound = false; // a later change has ended the copies of this formula
     for (int i = rows.size() - 1; i >= 0; i--) {
       Object[] change = rows.get(i);
       if (!handedOver) {
@@ -83,8 +86,12 @@ record Approvals(CatalogObject object, boolean collective, List<Object[]> change
         handedOver = i > 0 && !rows.get(i - 1)[OWNER].equals(change[OWNER]);
       }
       if (grows || change[CHANGE].equals("alter")) {
+        List<Integer> copied = grows ? null : endedReads(change);
+        rebound |= copied != null && copied.isEmpty();
+        detached |= copied != null && !rebound;
         continue;
       }
+      rebound = false;
       formulas.add((String) change[TEXT]);
       // Version 4 does not record whether a query of the same block took effect.
       if (i > 0 && (isView() && hasCutover((String) change[TEXT]) || (Long) change[HEIGHT] == firstCutover)) {
@@ -98,7 +105,7 @@ record Approvals(CatalogObject object, boolean collective, List<Object[]> change
       ends.add(change);
     }
     return new Result(proposals, approvers, formulas.stream().skip(1).toList(), firstCutover, superseded.toString(),
-        ends);
+        ends, detached);
   }
 
   private boolean isView() {

@@ -170,6 +170,12 @@ final class RulesReader {
     if (closers.containsKey(o.id())) {
       present.add(closers.get(o.id()));
     }
+    if (past.detached()) {
+      gaps.add("\"" + o.name() + "\" keeps copies of other objects" + ASK);
+    } else if (o instanceof Definition d && d.kind() == Definition.VIEW
+        && o.dependencies().stream().anyMatch(id -> seen.get(id) == null)) {
+      gaps.add(Rules.unknownHistory(o.name()));
+    }
     for (Object[] end : past.ends()) {
       List<Integer> reads = Approvals.endedReads(end);
       if (reads == null) {
