@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"weir/stream/catalog"
+	"weir/stream/expr"
 	"weir/stream/plan"
 	"weir/stream/sql/parse"
 )
@@ -14,7 +15,7 @@ import (
 // answer, and the rules then have another hash than those of the views.
 func (r *Rules) SetQuery(text string, bound plan.Node) {
 	tokens, err := parse.Tokens(text)
-	r.Computes = err != nil || !onlySelects(tokens)
+	r.Computes = err != nil || !onlySelects(tokens) || r.followsSettings(bound)
 	named := map[string]bool{}
 	for _, t := range tokens {
 		named[t.Text] = named[t.Text] || isName(t)
@@ -35,6 +36,27 @@ func (r *Rules) SetQuery(text string, bound plan.Node) {
 			r.Hash = sha256.Sum256(binary.BigEndian.AppendUint32(r.Hash[:], uint32(i)))
 		}
 	}
+}
+
+// followsSettings reports whether a plain view may have been computed in a time zone or a style
+// that the author of the query has chosen. The rules are the same under all of those.
+func (r *Rules) followsSettings(bound plan.Node) (found bool) {
+	if !slices.ContainsFunc(r.Objects, func(rule Rule) bool {
+		def := r.reached[rule.id].Relation
+		return def != nil && def.Kind == catalog.PlainView
+	}) {
+		return false
+	}
+	plan.Walk(bound, func(n plan.Node) {
+		for _, e := range n.Scalars() {
+			expr.Walk(e, func(e expr.Expr) bool {
+				call, ok := e.(*expr.Call)
+				found = found || ok && call != call.WithoutSettings()
+				return !found
+			})
+		}
+	})
+	return found
 }
 
 func isName(t parse.Token) bool { return t.Kind == parse.Word || t.Kind == parse.Quoted }
