@@ -47,6 +47,7 @@ func TestStored(t *testing.T) {
 				s.Setenv("WEIR_KEY_PASSPHRASE", "recorded passphrase")
 				s.signWith("encrypted")
 			})
+			s.runSince(5, "private database", stored.continueDatabase)
 			s.runSince(1, "load", stored.resumeLoad)
 			s.runSince(2, "subscription", stored.resumeSubscription)
 			s.runSince(2, "verified subscription", stored.resumeVerifiedSubscription)
@@ -119,6 +120,14 @@ func (s stored) restore(location string, flags ...string) {
 	s.weir(append([]string{"restore", s.path(location), "--home", s.path("dev")}, flags...)...)
 	s.start()
 	s.appendReadings()
+	s.runSince(5, "private database", stored.continueDatabase)
+}
+
+// continueDatabase reads what was written under both keys of a private database, and adds a row.
+func (s stored) continueDatabase() {
+	s.ask("sql", "--database", "books", "-c", "INSERT INTO entries VALUES (3)")
+	s.expect("entries", s.ask("sql", "--database", "books", "--output", "csv",
+		"-c", "SELECT n FROM entries ORDER BY n"), "n\n1\n2\n3\n")
 }
 
 // result runs a command, and decodes its output into to.

@@ -1,0 +1,15 @@
+SELECT * FROM city_totals ORDER BY city;
+SELECT * FROM journal ORDER BY id;
+SELECT * FROM keyed_later ORDER BY id;
+SELECT has_table_privilege('analysts', 'reports.daily', 'SELECT') AS daily, has_schema_privilege('analysts', 'locked', 'USAGE') AS locked;
+SELECT rows_of('journal');
+SELECT * FROM inverses;
+SELECT * FROM hourly ORDER BY 1;
+SELECT name, errors, late FROM weir_views WHERE name IN ('inverses', 'hourly') ORDER BY name;
+SELECT count(*), sum(n) FROM many;
+SELECT * FROM counters ORDER BY id;
+SELECT * FROM clearing.bills ORDER BY month;
+SELECT month, row_count, failed_rows FROM clearing.bills_periods ORDER BY month;
+SELECT * FROM clearing.bills_settled;
+SELECT id, state FROM weir_proposals ORDER BY id;
+SELECT database, org, epoch FROM weir_databases;
