@@ -29,8 +29,9 @@ func (u *Upgrader) outdated(ctx context.Context, version uint32, role string) (
 	*api.Outdated, error,
 ) {
 	list, err := u.Client.Outdated(ctx, version, role)
+	// An unknown route has the same SQLSTATE as an unknown object.
 	if e, ok := errors.AsType[*api.Error](err); ok && e.Status == http.StatusNotFound &&
-		e.SQLState != "42704" {
+		(e.SQLState != "42704" || strings.Contains(e.Message, "no such route")) {
 		return nil, fmt.Errorf("%s is not a full node of this release: install the release on it first",
 			u.Client.Node())
 	}
