@@ -162,6 +162,31 @@ func TestVersion4WithholdsRemovedData(t *testing.T) {
 	wantMatch(t, r.outdated(), `VIEW public.v FROM RETAINED AS`, "ALTER TABLE public.t ADD")
 }
 
+// TestStatementsForOutdatedObjectsRun runs what a network of version 4 lists on one of the newest
+// version with the same definitions.
+func TestStatementsForOutdatedObjectsRun(t *testing.T) {
+	old, upgraded := startRemovals(t, 4), startRemovals(t, protocol.Newest)
+	for _, r := range []removals{old, upgraded} {
+		execAll(t, r.owner, "CREATE STREAM s (who text, at timestamp, WATERMARK FOR at AS at)",
+			"INSERT INTO s VALUES ('ann', '2027-01-01'), ('bob', '2027-01-01')",
+			"CREATE MATERIALIZED VIEW v AS SELECT who, window_start FROM TABLE(SESSION(TABLE s "+
+				"PARTITION BY who, DESCRIPTOR(at), INTERVAL '1' HOUR)) GROUP BY who, window_start",
+			"CREATE TABLE t (id int PRIMARY KEY, secret text)", "INSERT INTO t VALUES (1, 'gout')",
+			"ALTER TABLE t DROP secret")
+	}
+	execAll(t, old.owner, "ALTER MATERIALIZED VIEW v SUSPEND WITHOUT BACKLOG",
+		"ERASE FROM s WHERE weir_offset BETWEEN 0 AND 1")
+	objects := sure(old.client().Outdated(t.Context(), protocol.Newest, "")).Objects
+	if len(objects) != 2 {
+		t.Fatalf("got %v, want the view and the table", objects)
+	}
+	for _, o := range objects {
+		execAll(t, upgraded.owner, o.SQL)
+	}
+	run(t, upgraded.owner, "SELECT 2", "SELECT DISTINCT who, window_start FROM SESSION(public.s "+
+		"PARTITION BY who, at, INTERVAL '1 hour')")
+}
+
 func TestChangefeedDeliversTheRetractionOfAnExpiredRow(t *testing.T) {
 	r := startRemovals(t, protocol.Newest)
 	execAll(t, r.owner, "CREATE STREAM s (who text) WITH (corrections = true)",

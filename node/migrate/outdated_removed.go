@@ -26,7 +26,9 @@ func (r *reviewer) listRemoved(all []*catalog.Relation) {
 			found.Obstacle = "it may show erased rows, and a rebuild loses what it has computed from " +
 				"expired ones"
 		case def.Kind == catalog.Table && def.KeepsDropped():
-			found.SQL = "ALTER TABLE " + o.name + " ADD cleared_column int, DROP cleared_column"
+			// One statement would drop the column before it adds it, as in PostgreSQL.
+			alter := "ALTER TABLE " + o.name
+			found.SQL = alter + " ADD cleared_column int; " + alter + " DROP cleared_column"
 			found.Obstacle = "its rows keep the values of dropped columns until it is rewritten"
 		default:
 			continue

@@ -10,4 +10,6 @@ const (
 	// LocalDayBands: a bound of days in a time zone gives a join a band, and so a watermark. The band
 	// is wider on both sides by the greatest difference between two offsets of the zone.
 	LocalDayBands Since = 4
+	// QualifiedSessionInputs: the relation before PARTITION BY in SESSION can have a schema.
+	QualifiedSessionInputs Since = 5
 )

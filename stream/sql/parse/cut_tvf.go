@@ -4,6 +4,8 @@ import (
 	"strings"
 
 	"github.com/multigres/multigres/go/common/parser"
+
+	"weir/protocol/feature"
 )
 
 // cutTableFunctions turns TABLE(TUMBLE(TABLE s, DESCRIPTOR(ts), ...)), as Flink writes window
@@ -43,16 +45,20 @@ func (c *cutter) cutPartitions() error {
 		if c.words(i+2, "table") && !c.punct(i+3, '(') {
 			c.cut(i+2, i+3)
 		}
-		if !c.toks[i].is("session") || !c.words(i+3, "partition", "by") {
+		by := i + 3 // the token after the name of the relation
+		for c.punct(by, '.') && c.rules.Supports(feature.QualifiedSessionInputs) {
+			by += 2
+		}
+		if !c.toks[i].is("session") || !c.words(by, "partition", "by") {
 			continue
 		}
 		p := Partition{At: c.toks[i].start}
-		next, err := c.readPartition(i+5, &p)
+		next, err := c.readPartition(by+2, &p)
 		if err != nil {
 			return err
 		}
 		c.clauses.Partitions = append(c.clauses.Partitions, p)
-		c.cut(i+3, next)
+		c.cut(by, next)
 	}
 	return nil
 }
