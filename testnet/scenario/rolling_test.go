@@ -123,6 +123,10 @@ func next(t *testing.T) string {
 // building keeps parallel tests from building the same commit twice.
 var building sync.Mutex
 
+// oldToolchain builds the old releases. They take their Unicode tables from the toolchain, so with
+// a later one they could compute other app hashes than the binaries that were released.
+const oldToolchain = "go1.26.0"
+
 // old returns the binary of a commit in the repository's history. Building it takes minutes, so it
 // is kept in the user's cache directory.
 func old(t *testing.T, commit string) string {
@@ -133,7 +137,8 @@ func old(t *testing.T, commit string) string {
 	if err != nil {
 		cache = programs.dir
 	}
-	to := filepath.Join(cache, "weir-tests", commit+"-"+runtime.GOOS+"-"+runtime.GOARCH)
+	to := filepath.Join(cache, "weir-tests",
+		strings.Join([]string{commit, oldToolchain, runtime.GOOS, runtime.GOARCH}, "-"))
 	if _, err := os.Stat(to); err == nil {
 		return to
 	}
@@ -149,7 +154,7 @@ func old(t *testing.T, commit string) string {
 	}
 	partial := fmt.Sprint(to, ".", os.Getpid())
 	cmd := exec.Command("go", "build", "-o", partial, "./cmd/weir")
-	cmd.Dir = source
+	cmd.Dir, cmd.Env = source, append(os.Environ(), "GOTOOLCHAIN="+oldToolchain)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Skipf("commit %s does not build here: %v\n%s", commit, err, out)
 	}
