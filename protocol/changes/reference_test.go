@@ -17,28 +17,24 @@ var rewrite = flag.Bool("rewrite", false, "regenerate the lists of differences i
 // TestReference checks that the manual shows the current notes and comments.
 func TestReference(t *testing.T) {
 	additions, bugs := readDifferences(t, "feature"), readDifferences(t, "legacy")
-	all := slices.Concat(additions, bugs)
 	last := lastVersion()
 	if last < protocol.Drafted {
 		t.Errorf("notes.md has no heading for version %d", last+1)
 	}
-	for _, d := range all {
+	for _, d := range slices.Concat(additions, bugs) {
 		if d.version <= protocol.First || d.version > last {
 			t.Errorf("%s belongs to version %d, for which notes.md has no heading", d.name, d.version)
 		}
 	}
-	var spec, notes, objects strings.Builder
+	var spec, notes strings.Builder
 	for version := protocol.First + 1; version <= last; version++ {
 		writeVersion(&spec, version, ofVersion(additions, version), ofVersion(bugs, version))
 	}
 	for version := last; version > protocol.First; version-- {
 		writeList(&notes, fmt.Sprintf("### Moving to version %d", version), notesIn(notesFile, version))
-		writeOldObjects(&objects, version, ofVersion(all, version))
 	}
-	const comments = "protocol/feature and protocol/legacy"
-	checkGenerated(t, "docs/spec/versions.md", comments, spec.String())
+	checkGenerated(t, "docs/spec/versions.md", "protocol/feature and protocol/legacy", spec.String())
 	checkGenerated(t, "docs/operations/upgrade.md", "protocol/changes/notes.md", notes.String())
-	checkGenerated(t, "docs/operations/upgrade.md", comments, objects.String())
 }
 
 // lastVersion returns the end of the consecutive versions that have a heading in notes.md.
@@ -109,6 +105,12 @@ func writeBySubject(out *strings.Builder, heading string, all []difference) {
 		if d.fix != "" {
 			item += " *Fix:* " + markdown(d.fix)
 		}
+		if d.viewsKeep {
+			item += " *Old views keep it.*"
+		}
+		if d.oldObjects != "" {
+			item += " *Old objects:* " + markdown(d.oldObjects)
+		}
 		items[d.subject] = append(items[d.subject], item)
 	}
 	for _, subject := range subjects {
@@ -118,25 +120,6 @@ func writeBySubject(out *strings.Builder, heading string, all []difference) {
 		}
 		writeList(out, title, items[subject])
 	}
-}
-
-// writeOldObjects writes the upgrade page's section on the objects that precede a version.
-func writeOldObjects(out *strings.Builder, version uint32, all []difference) {
-	var objects, views []string
-	for _, d := range all {
-		if d.oldObjects != "" {
-			objects = append(objects, markdown(d.oldObjects))
-		}
-		if d.viewsKeep {
-			views = append(views, markdown(d.text))
-		}
-	}
-	if len(objects)+len(views) == 0 {
-		return
-	}
-	fmt.Fprintf(out, "### From before version %d\n\n", version)
-	writeList(out, "Materialized views keep these bugs until they are replaced:", views)
-	writeList(out, "These differences remain:", objects)
 }
 
 // writeList writes a list with the paragraph that introduces it, unless it is empty.
