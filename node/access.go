@@ -33,9 +33,7 @@ func (n *assembly) openAuthenticator(ctx context.Context, start func(string, fun
 		return nil, err
 	}
 	a.HasRole, a.Removed = n.sessions.Node.HasRole, n.removed
-	if a.Audit = n.admin.audit; a.Audit != nil {
-		n.sessions.Activity.Ran = n.admin.statement
-	}
+	a.Audit = n.admin.audit
 	n.count.Registry().MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{
 		Name: "weir_login_failures_total", Help: "Logins that were refused because of their credentials.",
 	}, func() float64 { return float64(a.Failures()) }))

@@ -19,6 +19,10 @@ type adminActs struct {
 	genesis *home.Genesis
 	audit   *auditlog.Log
 	erased  chan struct{}
+	// A private database has a name. It replays its blocks in the background, and those from before
+	// the network's time since were logged before the restart.
+	database string
+	since    int64
 
 	mu      sync.Mutex
 	pending map[[32]byte]*tx.Tx // of the block that is being executed
@@ -26,12 +30,18 @@ type adminActs struct {
 	events  []auditlog.Event    // of the last block
 }
 
-// watchAdminActs hooks into the application.
+// watchAdminActs opens the audit log, and hooks into the application of the shared database.
 func watchAdminActs(o *Options, genesis *home.Genesis, conf *app.Config) *adminActs {
 	a := &adminActs{
 		opts: o, genesis: genesis, audit: auditlog.Open(o.Home, o.Audit, o.Log),
-		erased: make(chan struct{}, 1), pending: map[[32]byte]*tx.Tx{},
+		erased: make(chan struct{}, 1),
 	}
+	return a.watch(conf)
+}
+
+// watch hooks into an application.
+func (a *adminActs) watch(conf *app.Config) *adminActs {
+	a.pending = map[[32]byte]*tx.Tx{}
 	next := conf.OnCommit
 	conf.Delivered = a.delivered
 	conf.OnCommit = func(c *app.Committed) {
@@ -66,10 +76,10 @@ func (a *adminActs) committed(c *app.Committed) {
 	}
 	a.events = block.Events()
 	clear(a.pending)
-	if a.live {
+	if a.live || a.database != "" && c.TimeMicros >= a.since {
 		a.record()
 	}
-	if erasures != nil {
+	if erasures != nil && a.database == "" { // backups have only the network's heights
 		a.noteErasure(erasures[0])
 	}
 }
@@ -85,6 +95,7 @@ func (a *adminActs) replayed() {
 
 func (a *adminActs) record() {
 	for _, e := range a.events {
+		e.Database = a.database
 		a.audit.Record(e)
 	}
 }
@@ -104,7 +115,7 @@ func (a *adminActs) statement(client, role, text string, err error) {
 	for _, action := range auditlog.Administrative(text) {
 		e := auditlog.Event{
 			Kind: auditlog.Statement, Protocol: "postgresql", Client: client, Role: role,
-			Action: action,
+			Database: a.database, Action: action,
 		}
 		if failure, ok := errors.AsType[*pgwire.Error](err); ok {
 			e.Error = "SQLSTATE " + failure.SQLState

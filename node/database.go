@@ -82,7 +82,7 @@ func (d *databases) open(ctx context.Context, def *registry.Database) (_ *databa
 	follower, err := private.NewFollower(def, n.app, n.kv, d.keys.Find)
 	if err == nil {
 		db.chain = private.NewChain(db.ctx, follower, d, n.opts.Log)
-		n.sub = submit.New(n.app, n.hub, db.chain)
+		n.sub = submit.New(n.app, n.hub, freshChain{db.chain, shared.sessions})
 		err = n.openWrites(db.ctx)
 	}
 	if err != nil {
@@ -114,6 +114,9 @@ func (db *database) openApp() (err error) {
 	conf.CacheBytes, conf.StateBytes = databaseCacheBytes, databaseCacheBytes
 	conf.Columns = columns.Options{Log: db.opts.Log}
 	conf.Windows, conf.SnapshotBlocks = nil, 0
+	db.admin = (&adminActs{
+		audit: db.network.admin.audit, database: db.def.Name, since: db.databases.Snapshot().TimeMicros,
+	}).watch(&conf)
 	if db.app, err = app.New(conf); err != nil {
 		return errors.Join(err, db.kv.Close())
 	}

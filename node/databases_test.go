@@ -31,6 +31,7 @@ import (
 	"weir/ledger/store"
 	"weir/node"
 	"weir/node/authn"
+	"weir/node/config"
 	"weir/node/maintenance"
 	"weir/node/private"
 )
@@ -73,7 +74,7 @@ func newRivals(t *testing.T) *rivals {
 	r.outsider.start(t)
 	member := func(org string) *network {
 		n := r.outsider.beside(t, nil, r.outsider.peer)
-		n.key, n.adjust = keys[org], func(o *node.Options) { o.Name = org }
+		n.key, n.adjust = keys[org], func(o *node.Options) { o.Name, o.Audit = org, config.DefaultAudit() }
 		n.start(t)
 		run(t, n.mustOpen(t, org, "weir"), "CREATE DATABASE", "CREATE DATABASE ab MEMBERS 'alpha, beta'")
 		return n
@@ -194,7 +195,19 @@ func TestPrivateDatabase(t *testing.T) {
 	}
 	r.beta.start(t)
 	awaitValue(t, r.beta.mustOpen(t, "beta", "ab"), total, "1005")
+	r.testAuditLog(t)
 	r.testSecrecy(t)
+}
+
+// testAuditLog follows beta's replay of the database, which must not log its acts again.
+func (r *rivals) testAuditLog(t *testing.T) {
+	const act = `"database":"ab","action":"CREATE STREAM zanzibar_calls`
+	for n, want := range map[*network]int{r.alpha: 2, r.beta: 1} { // alpha also has the statement
+		log := string(sure(os.ReadFile(filepath.Join(n.home, "audit.jsonl"))))
+		if got := strings.Count(log, act); got != want {
+			t.Errorf("the act is logged %d times, not %d:\n%s", got, want, log)
+		}
+	}
 }
 
 func (r *rivals) testAccess(t *testing.T) {

@@ -5,11 +5,13 @@ import (
 	"net/http"
 	"time"
 
+	"weir/app/tx"
 	"weir/client/api"
 	"weir/consensus/readindex"
 	"weir/node/httpapi"
 	"weir/node/httpquery"
 	"weir/node/session"
+	"weir/node/submit"
 )
 
 // MaxLag is the replication lag above which a node refuses reads by default.
@@ -38,6 +40,23 @@ func (f freshness) Sync(ctx context.Context) error {
 		return err
 	}
 	return f.private.chain.Sync(ctx)
+}
+
+// freshChain is the chain of a private database. It encrypts nothing while the node is behind the
+// network, since the newest key that it knows may be that of a member which has left.
+type freshChain struct {
+	submit.Chain
+	network *session.Sessions
+}
+
+// SubmitTx implements submit.Chain.
+func (c freshChain) SubmitTx(ctx context.Context, raw []byte) (uint32, string, error) {
+	if c.network.CheckFresh(ctx, MaxLag, false) != nil && c.network.CheckFresh(ctx, 0, true) != nil {
+		rej := tx.Rejectf(tx.CodePoolFull, "this node may be behind the network, and so cannot tell "+
+			"who is in the database: try again, or use another node")
+		return rej.Code, rej.Error(), nil
+	}
+	return c.Chain.SubmitTx(ctx, raw)
 }
 
 // wake gives a client a current block time.

@@ -270,6 +270,9 @@ func (n *assembly) openSessions(ctx context.Context) (err error) {
 	} else if !n.opts.SharedProcess {
 		n.sessions.Queries.Ceiling = n.opts.budgets(n.app, n.databases.granted).Ceiling
 	}
+	if n.admin.audit != nil {
+		n.sessions.Activity.Ran = n.admin.statement
+	}
 	n.sessions.Freshness, n.sessions.Writes = freshness{n}, n.count.writes.of
 	n.sessions.DefaultMaxLag, n.sessions.Wake = MaxLag, n.wake
 	n.sessions.Advisory = &session.AdvisoryLocks{
@@ -371,7 +374,7 @@ type assembly struct {
 	databases *databases // of the node
 	folder    string     // has the publications and slots
 
-	// Only the node itself has these, and admin.
+	// Only the node itself has these.
 	headerLog *headerlog.Publisher
 	executor  engine.VectorizedExecutor
 	// Only a private database has these. Its chain, above, is that of the network.

@@ -43,6 +43,7 @@ type Event struct {
 	Role     string    `json:"role,omitempty"`
 	Subject  string    `json:"subject,omitempty"` // who acted as the role
 	Name     string    `json:"name,omitempty"`    // of the subject, for people
+	Database string    `json:"database,omitempty"` // private, of a statement or a transaction
 	Action   string    `json:"action,omitempty"`
 	Height   int64     `json:"height,omitempty"`
 	Tx       string    `json:"tx,omitempty"`
