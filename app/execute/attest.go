@@ -65,7 +65,7 @@ func (b *blockExecutor) answerRequest(t *tx.Tx) (*tx.Attested, *tx.Reject) {
 	}
 	b.s.Began = b.now - 1       // the state has held until then, which matters to histories
 	b.s.MaxRows = math.MaxInt32 // only the budget limits the input
-	b.s.Budget = b.newBudget(t)
+	b.s.Budget, b.s.Irrevocable = b.newBudget(t), true
 	b.s.Calls = b.meter(t)
 	var document []byte
 	rej = b.withinBudget(func() (rej *tx.Reject) {

@@ -74,6 +74,17 @@ func TestStaleLinks(t *testing.T) {
 	r.expectStale("!rates !total")
 }
 
+// Statuses follow at the end of a block, but a scheduled script runs in the first after an outage.
+func TestLinksAreStaleInTheBlockThatMakesThem(t *testing.T) {
+	s := newSource(t, "north", staleSources)
+	r := newReader(t, "CREATE TABLE copy (n bigint); "+linkedRates+
+		"; CREATE MATERIALIZED VIEW total AS SELECT sum(eur) FROM rates", s)
+	r.sync("rates", s)
+	r.expectStale("total")
+	r.Advance(time.Hour)
+	r.expectStale("!total")
+}
+
 func TestStalenessPassesThroughLinks(t *testing.T) {
 	north := newSource(t, "north", staleSources)
 	r := newReader(t, "", north)

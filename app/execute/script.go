@@ -155,6 +155,7 @@ func (b *blockExecutor) newScriptRun(t *tx.Tx, sc *members.Script) *scriptRun {
 	b.s.Leases, b.s.Sequences = nil, nil
 	b.s.ForgetSettings()
 	b.s.Locker = nil // it belongs to no organisation
+	b.s.Irrevocable = sc.At != 0
 	b.s.Author = members.Author{Proposal: sc.ID, Approvers: sc.Approvers}
 	r := &scriptRun{blockExecutor: b, t: t, sc: sc, defs: ddl.New(b.s), signer: b.s.Member.Org}
 	b.s.Seed = func() ([]byte, *value.Error) {

@@ -124,6 +124,7 @@ func (r *closingRun) closePeriod(cat *catalog.Catalog, args []value.Datum) (rej 
 		return rej
 	}
 	c, period := r.target, args[1].S
+	r.s.Irrevocable = true
 	if !r.x.Rules.Supports(feature.FinalPeriods) {
 		return r.executeAll(c.LegacyStatements(period)...)
 	}

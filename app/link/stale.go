@@ -66,24 +66,38 @@ func (l *Link) completeAt() int64 {
 	return l.Complete
 }
 
+// Below returns the links that would make a relation stale. seen has the relations that need no
+// visit, and gets those that have had one.
+func Below(r Reader, cat *catalog.Catalog, id uint32, seen map[uint32]bool) (links []*Link) {
+	def := cat.ByID(id)
+	if def == nil || def.EmitOnClose || seen[id] {
+		return nil
+	}
+	if seen[id] = true; def.Linked() {
+		links = Of(r, id)
+	}
+	for _, input := range append([]uint32{def.Of}, def.Inputs...) {
+		links = append(links, Below(r, cat, input, seen)...)
+	}
+	return links
+}
+
+// Unmonitored reports whether the link can fall behind without becoming stale, although its owner
+// has not chosen that. See Server.MaxAge.
+func (l *Link) Unmonitored(r Getter, target *catalog.Relation) bool {
+	key := ServerKey(l.Server)
+	return l.State != Dropped && target.MaxLag() > 0 &&
+		readServerHead(key, wire.NewReader(r.Get(key))).MaxAge(target) == 0
+}
+
 // LegacyStale returns what Imports.Stale of a relation would be, on a protocol version whose
 // statuses lack it. seen has the relations that need no visit.
 func LegacyStale(
 	r Reader, cat *catalog.Catalog, id uint32, now int64, seen map[uint32]bool,
 ) string {
-	def := cat.ByID(id)
-	if def == nil || def.EmitOnClose || seen[id] {
-		return ""
-	}
-	seen[id] = true
-	for _, l := range Of(r, id) {
+	for _, l := range Below(r, cat, id, seen) {
 		l.Complete = l.Time // these versions do not record it
 		if stale := l.Imports(r, cat, protocol.Rules{}, now).Stale; stale != "" {
-			return stale
-		}
-	}
-	for _, input := range append([]uint32{def.Of}, def.Inputs...) {
-		if stale := LegacyStale(r, cat, input, now, seen); stale != "" {
 			return stale
 		}
 	}

@@ -210,20 +210,6 @@ func (s *State) Readable(p plan.Node) (plan.Node, *tx.Reject) {
 	return p, rej
 }
 
-// refuseStaleLink rejects a read of a relation that depends on a stale link.
-func (s *State) refuseStaleLink(id uint32) *tx.Reject {
-	def, st := s.Catalog().ByID(id), s.X.Status[id]
-	switch {
-	case def == nil || s.X.Rules.Has(legacy.StaleLinksAreRead):
-		return nil
-	case st != nil && st.Links != "":
-		return sysunits.StaleLink(def, st.Imports().Stale)
-	case def.Linked() && def.MaxLag() > 0: // its status follows at the end of the block
-		return sysunits.StaleLink(def, "it has imported nothing yet")
-	}
-	return nil
-}
-
 // refuseSuspendedErrors rejects a plan that reads the errors of a suspended view. They may quote a
 // row that was erased below it, whatever the reason of its own suspension is.
 func (s *State) refuseSuspendedErrors(p plan.Node) *tx.Reject {

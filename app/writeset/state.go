@@ -145,6 +145,9 @@ type TxState struct {
 	Began int64
 	// Scheduled is set if Began is the agreed time of a recurring script, which no signer has chosen.
 	Scheduled bool
+	// Irrevocable is set for a closing, a scheduled script and an attested answer, whose results
+	// others rely on, and nobody looks at first.
+	Irrevocable bool
 	// Clock returns the current statement's value of clock_timestamp(). If it is nil, that is Now.
 	Clock func() int64
 	// Salt is the tx.InputSalt of the current statement, or the zero value.

@@ -3,6 +3,7 @@ package private
 import (
 	"crypto/ed25519"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -87,6 +88,38 @@ func TestEachEpochHasAMask(t *testing.T) {
 		}
 		seen[mask] = true
 		w.newSecret("beta")
+	}
+}
+
+func TestFinalResultsNeedABoundOnTheLag(t *testing.T) {
+	w := newDatabase(t, "MEMBERS 'alpha, beta'", "alpha", "beta")
+	w.must("alpha", "CREATE SERVER db FOREIGN DATA WRAPPER weir OPTIONS (database 'db')")
+	w.must("alpha", "CREATE TABLE t (network text, i int) FROM NETWORK db TABLE t")
+	w.must("alpha", "CREATE TABLE u (network text, i int) FROM NETWORK db TABLE t "+
+		"WITH (max_lag = '1 minute')")
+	w.must("alpha", "GRANT SELECT ON t, u TO PUBLIC")
+	w.must("alpha", `CALL propose($$CREATE ROLE pair JOINT (alpha, beta); CREATE TABLE copy (i int);
+		CREATE MATERIALIZED VIEW over_t AS SELECT i, count(*) FROM alpha.t GROUP BY i;
+		CREATE MATERIALIZED VIEW over_u AS SELECT i, count(*) FROM alpha.u GROUP BY i;
+		CALL create_closing_view('bills_t', source => 'over_t', period => 'i');
+		CALL create_closing_view('bills_u', source => 'over_u', period => 'i')$$)`)
+	w.must("beta", "CALL vote(1, true)")
+	w.block(0)
+	later := ", at => '" + w.now.Add(time.Hour).Format(time.RFC3339) + "'"
+	const closing = "CALL propose($$CALL close_period('bills_@', '1')$$, role => 'pair'"
+	// The links have imported nothing, for which a scheduled script waits.
+	for text, bounded := range map[string]string{
+		tx.AttestationMarker + "TABLE pair.over_@": "57P03",
+		closing + ")":         "57P03",
+		closing + later + ")": "",
+		"CALL propose($$INSERT INTO copy SELECT i FROM over_@$$, role => 'pair'" + later + ")": "",
+	} {
+		for link, want := range map[string]string{"t": "0A000", "u": bounded} {
+			text := strings.ReplaceAll(text, "@", link)
+			if got := w.exec("alpha", "alpha", text); got != want {
+				t.Errorf("%s: %q, not %q", text, got, want)
+			}
+		}
 	}
 }
 
