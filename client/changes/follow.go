@@ -32,6 +32,7 @@ type Feed struct {
 	UpTo            int64 // the last height to deliver; 0 for no end
 	// Network is the genesis hash of the network to follow; if it is empty, any network is accepted.
 	// It guards against a node that was reinitialised and has different blocks at the same heights.
+	// The feed of a private database stays with the first that it finds, since names can be reused.
 	Network api.Hex
 	// AllColumns ends the feed with SQLSTATE 55000 when its relation gains a column, whose values in
 	// the existing rows no change would deliver.
@@ -121,7 +122,8 @@ func CheckFresh(ctx context.Context, c *client.Client, f Feed) error {
 }
 
 // ErrNetwork reports that the nodes belong to a different network than Feed.Network.
-var ErrNetwork = errors.New("the nodes belong to another network now")
+var ErrNetwork = errors.New("the nodes belong to another network now, or the database has been " +
+	"dropped and created again")
 
 // errSelect ends a connection so that the next one names the feed's columns. They are named only
 // if necessary, because a long list would exceed the node's limit on the length of a URL.
@@ -219,10 +221,13 @@ func (w *follower) once(ctx context.Context) (progressed bool, err error) {
 	defer cancel()
 	silent := time.AfterFunc(Silence, cancel)
 	defer silent.Stop()
-	if w.feed.Network != nil {
+	if w.feed.Network != nil || w.client.Database() != "" {
 		now, err := w.client.Status(ctx)
 		if err != nil {
 			return false, err
+		}
+		if w.feed.Network == nil {
+			w.feed.Network = now.GenesisHash
 		}
 		if !bytes.Equal(now.GenesisHash, w.feed.Network) {
 			return false, &permanentError{ErrNetwork}

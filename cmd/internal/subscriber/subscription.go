@@ -91,6 +91,16 @@ func (f *Subscription) Run(ctx context.Context, changed func(flag string) bool) 
 		return cli.Usage(err)
 	}
 	defer c.Close()
+	if s := out.state; s != nil && s.Database != "" {
+		if s.Genesis == nil {
+			st, err := c.Status(ctx)
+			if err != nil {
+				return err
+			}
+			s.Genesis = st.GenesisHash
+		}
+		feed.Network = s.Genesis
+	}
 	if f.Once {
 		if err := changes.CheckFresh(ctx, c, feed); err != nil {
 			return err
