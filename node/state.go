@@ -199,12 +199,16 @@ func (s *state) Running(view uint32) *session.RunningView {
 
 // Erasures implements session.Inspector.
 func (s *state) Erasures() (out []session.Erasure) {
+	// The transactions of a private database are in the network's stream and blocks, which outlast
+	// the database's own history.
+	private := s.Rules().Database() != ""
 	for _, e := range s.Snapshot.Erasures() {
 		out = append(out, session.Erasure{
 			Relation: e.Stream, Stream: s.Catalog().ByID(e.Stream).Name,
 			First: e.First, Last: e.Last, Height: e.Height,
 			AtMicros: e.AtMicros, DeadlineMicros: e.DeadlineMicros, Done: e.Done,
-			InLedger: e.Done == 0 || s.app.Durable() < e.Done, InBlocks: s.app.KeepsBlocks(e.Height),
+			InLedger: e.Done == 0 || s.app.Durable() < e.Done,
+			InBlocks: private || s.app.KeepsBlocks(e.Height),
 		})
 	}
 	return out
