@@ -154,7 +154,7 @@ func (s *AdvisorySession) acquire(
 			continue
 		}
 		if taken && !try {
-			if err = s.node.Network.AwaitRelease(ctx, s.namespace, l, s.pid); err == nil {
+			if err = s.awaitRelease(ctx, l); err == nil {
 				continue
 			}
 		}
@@ -168,6 +168,18 @@ func (s *AdvisorySession) acquire(
 		}
 		return nil, err
 	}
+}
+
+// awaitRelease returns when a lock is worth another attempt. A lease expires in block time, which
+// stands still in an idle private database until an attempt causes a block.
+func (s *AdvisorySession) awaitRelease(ctx context.Context, l tx.Lock) error {
+	wait, cancel := context.WithTimeout(ctx, advisoryRenewInterval)
+	defer cancel()
+	err := s.node.Network.AwaitRelease(wait, s.namespace, l, s.pid)
+	if ctx.Err() == nil && wait.Err() != nil {
+		return nil
+	}
+	return err
 }
 
 // releaseOrphans releases a lock on behalf of sessions that existed before this node restarted, and

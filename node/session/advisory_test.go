@@ -5,6 +5,7 @@ import (
 	"errors"
 	"sync"
 	"testing"
+	"testing/synctest"
 
 	"weir/app/execute"
 	"weir/app/replicated"
@@ -126,6 +127,29 @@ func TestNodes(t *testing.T) {
 	if takes(t, advisorySession(again, 6), 7, true) || takes(t, one, 7, true) {
 		t.Error("the lock of a session was given away")
 	}
+}
+
+// idleNode makes no block by itself, so its waiters do not see a lease expire.
+type idleNode struct{ node }
+
+func (n idleNode) AwaitRelease(ctx context.Context, _ string, l tx.Lock, _ uint32) error {
+	execute.ReleaseLock(n.state, "org", l, execute.LockOwner{Signer: [32]byte{1}, Session: 1})
+	<-ctx.Done()
+	return context.Cause(ctx)
+}
+
+func TestLeaseExpiresInIdleDatabase(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := newLockState()
+		dead := start(a, 1)
+		takes(t, advisorySession(dead, 1), 7, false)
+		dead.Close()
+		idle := &AdvisoryLocks{Network: idleNode{node{a, 2}}, Local: &RowLockTable{}}
+		defer idle.Close()
+		if !takes(t, advisorySession(idle, 1), 7, false) {
+			t.Error("the waiter has not got the lock")
+		}
+	})
 }
 
 // TestLimitOfLocks checks that a session can hold exactly maxAdvisoryLocks locks.
