@@ -41,8 +41,8 @@ type Event struct {
 	Client   string    `json:"client,omitempty"` // address and port, which identify a session
 	Method   string    `json:"method,omitempty"`
 	Role     string    `json:"role,omitempty"`
-	Subject  string    `json:"subject,omitempty"` // who acted as the role
-	Name     string    `json:"name,omitempty"`    // of the subject, for people
+	Subject  string    `json:"subject,omitempty"`  // who acted as the role
+	Name     string    `json:"name,omitempty"`     // of the subject, for people
 	Database string    `json:"database,omitempty"` // private, of a statement or a transaction
 	Action   string    `json:"action,omitempty"`
 	Height   int64     `json:"height,omitempty"`
