@@ -74,7 +74,8 @@ func newRivals(t *testing.T) *rivals {
 	r.outsider.start(t)
 	member := func(org string) *network {
 		n := r.outsider.beside(t, nil, r.outsider.peer)
-		n.key, n.adjust = keys[org], func(o *node.Options) { o.Name, o.Audit = org, config.DefaultAudit() }
+		n.key = keys[org]
+		n.adjust = func(o *node.Options) { o.Name, o.Audit = org, config.DefaultAudit() }
 		n.start(t)
 		run(t, n.mustOpen(t, org, "weir"), "CREATE DATABASE", "CREATE DATABASE ab MEMBERS 'alpha, beta'")
 		return n

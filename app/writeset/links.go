@@ -51,7 +51,7 @@ func (s *State) checkLinks(def *catalog.Relation) (rej *tx.Reject) {
 func unmonitored(target *catalog.Relation) *tx.Reject {
 	rej := tx.RejectSQL("0A000", txt.Sprintf("a closing, scheduled script or attested answer cannot "+
 		"read %q, which is linked to a database without max_lag", target.Name))
-	rej.Hint = "Nothing would show that the relation lacks changes while its owner's nodes are down. " +
-		"Its owner can bound that, as with ALTER TABLE ... SET (max_lag = '1 minute')."
+	rej.Hint = "Nothing would show that the relation lacks changes while its owner's nodes are " +
+		"down. Its owner can bound that, as with ALTER TABLE ... SET (max_lag = '1 minute')."
 	return rej
 }
