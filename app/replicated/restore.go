@@ -24,7 +24,7 @@ func Restore(domain tx.Domain, led *ledger.Ledger) (*State, error) {
 	if err != nil {
 		return nil, err
 	}
-	return x, x.checkLogRetention(led.Latest())
+	return x, x.restoreLogs(led.Latest())
 }
 
 // Load rebuilds the in-memory state of a ledger version, without operator state.

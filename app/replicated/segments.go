@@ -73,13 +73,16 @@ func (s *Segments) KeptOf(log *eventlog.Log) eventlog.Kept {
 	return eventlog.Kept{From: s.List[0].First, Offset: s.List[0].Offset}
 }
 
-// checkLogRetention verifies that each log in the ledger retains exactly the range that the
-// replicated state specifies.
-func (x *State) checkLogRetention(v *ledger.Version) error {
+// restoreLogs verifies that each log in the ledger retains exactly the range that the replicated
+// state specifies. It adds the entries of those that have no segments left.
+func (x *State) restoreLogs(v *ledger.Version) error {
 	for _, id := range slices.Sorted(maps.Keys(x.Relations)) {
 		log := v.Log(units.Log(id))
 		if log == nil {
 			continue
+		}
+		if x.Segments[id] == nil && log.Size() > 0 {
+			x.Segments[id] = &Segments{}
 		}
 		want := x.Segments[id].KeptOf(log)
 		if got := log.Kept(); got != want {

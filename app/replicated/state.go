@@ -31,7 +31,8 @@ type State struct {
 	Engine    *engine.Engine
 	Relations map[uint32]*Relation
 	Status    map[uint32]*catalog.Status
-	// Segments holds the retained log segments of each stream.
+	// Segments holds the retained log segments of each stream that has ever had a row. Blocks iterate
+	// over it, so a restarted node must have the same keys.
 	Segments map[uint32]*Segments
 	Indexes  map[uint32][]*Index // by relation, in id order
 	Work     Work

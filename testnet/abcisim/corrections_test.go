@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"weir/internal/longtest"
+	"weir/protocol"
 )
 
 // expectCorrected is like expect, but rows with a negative value are retractions. A window whose
@@ -137,4 +138,20 @@ func (x *Script) appendAndRetract(rng *rand.Rand) (events []arrival, watermark t
 		}
 	}
 	return events, watermark
+}
+
+// The quota suffices for one stream in a block, so the second is still to be cleared when a node
+// restarts and finds no segments of it.
+func TestCorrectionsOfAnEmptiedStreamAreClearedAfterARestart(t *testing.T) {
+	x := Restarting(t, protocol.Newest, "segment_leaves=1 backfill_rows=300")
+	for _, s := range []string{"s", "z"} {
+		x.MustExec(strings.ReplaceAll(`CREATE STREAM # (who text)
+			WITH (corrections = true, retention = '1 hour');
+			INSERT INTO # VALUES ('ann'); DELETE FROM #`, "#", s))
+	}
+	x.Advance(oneDay)
+	for range 8 {
+		x.ExecAndRestart("", "")
+	}
+	x.expectRows("SELECT count(who) FROM (TABLE s_corrections UNION ALL TABLE z_corrections) u", "0")
 }
