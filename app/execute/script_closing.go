@@ -157,6 +157,8 @@ func (r *closingRun) closePeriod(cat *catalog.Catalog, args []value.Datum) (rej 
 			"without rows, pass empty => true."
 		return rej
 	case !c.Final:
+		defer func(was bool) { r.deferred = was }(r.deferred)
+		r.deferred = false // these statements are the closing, and do not follow it
 		return r.executeAll(c.LegacyStatements(period)...)
 	}
 	if rej := r.settle(period); rej != nil {

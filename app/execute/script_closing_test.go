@@ -26,7 +26,7 @@ func TestClosingViewOfVersion4(t *testing.T) {
 		CREATE TABLE due (month int PRIMARY KEY, eur int);
 		INSERT INTO due VALUES (1, 10), (2, 20), (3, 30);
 		CALL create_closing_view('bills', 'due', 'month');
-		GRANT SELECT ON bills_closed, bills_adjustments TO PUBLIC$$)`)
+		GRANT SELECT ON bills_closed, bills_periods, bills_adjustments TO PUBLIC$$)`)
 	vote(1)
 	x.MustExec(script("CALL close_period('bills', '1'); UPDATE due SET eur = 11 WHERE month = 1"))
 	x.MustExec("CALL propose($$CALL close_period('bills', '2')$$, 'j', now() + interval '1 day')")
@@ -42,6 +42,10 @@ func TestClosingViewOfVersion4(t *testing.T) {
 	x.SignAs("alpha")
 	expectText(t, x.Query("SELECT array_agg(eur ORDER BY month) FROM j.bills_closed"), "{10,20}")
 	contains(t, x.Exec(script("CALL close_period('bills', '4')"), false), "55000")
+	x.MustExec("CALL propose($$CALL repeat_every('1 year'); CALL close_period('bills', '5', true)$$, " +
+		"'j', now() + interval '1 hour')")
+	x.Command("blocks wait=4000", "")
+	expectText(t, x.Query("SELECT array_agg(month ORDER BY month) FROM j.bills_periods"), "{1,2,5}")
 
 	x.MustExec(script("CALL create_closing_view('bills', 'due', 'month'); " +
 		"CALL close_period('bills', '3'); GRANT SELECT ON bills_settled TO PUBLIC"))
