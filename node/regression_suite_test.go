@@ -30,7 +30,7 @@ func TestRegressionSuite(t *testing.T) {
 			known = append(known, words[1:]...)
 		}
 	}
-	compared, refused, different := 0, 0, 0
+	compared, refused, different, ran, stale := 0, 0, 0, 0, slices.Clone(known)
 	for _, name := range scripts {
 		t.Run(name, func(t *testing.T) {
 			tester := newTester(t, node.ServeWithoutConsensus(t, newestVersion), referenceDatabase(t))
@@ -41,10 +41,16 @@ func TestRegressionSuite(t *testing.T) {
 			for id, d := range r.Differences {
 				if different++; !slices.Contains(known, id) {
 					t.Errorf("%s: %s", id, d)
+				} else {
+					t.Logf("known %s: %s", id, d)
 				}
+				stale = slices.DeleteFunc(stale, func(k string) bool { return k == id })
 			}
-			compared, refused = compared+r.Compared, refused+r.Refused
+			compared, refused, ran = compared+r.Compared, refused+r.Refused, ran+1
 		})
+	}
+	if ran == len(scripts) && len(stale) > 0 {
+		t.Errorf("these statements no longer differ, so remove them from the list: %s", stale)
 	}
 	t.Logf("%d statements compared, %d differ, %d refused by Weir alone", compared, different, refused)
 }
