@@ -40,7 +40,7 @@ func (p *Prover) Attested(ctx context.Context, a *tx.Attested, height int64) (
 	}
 	proof := &verify.AttestedProof{
 		ChainID: p.Domain.ChainID, GenesisHash: comet.Hash(p.Domain.GenesisHash), Salt: a.Salt,
-		Document: a.Document, Path: resultPath(results, index),
+		Document: a.Document, Path: ResultPath(results, index),
 	}
 	if proof.Chain, err = p.chainFromGenesis(height + 1); err != nil {
 		return nil, err

@@ -28,12 +28,12 @@ func (p *Prover) Call(
 	if proof.Chain, err = p.chainFrom(0, height+1); err != nil {
 		return nil, err
 	}
-	proof.Path = resultPath(results, index)
+	proof.Path = ResultPath(results, index)
 	return proof.Encode(), nil
 }
 
-// resultPath returns the Merkle path of one of the results of a block.
-func resultPath(results []*abci.ExecTxResult, index int) (path []verify.Sibling) {
+// ResultPath returns the Merkle path of one of the results of a block.
+func ResultPath(results []*abci.ExecTxResult, index int) (path []verify.Sibling) {
 	// As in RFC 9162, section 2.1.3.2: the last node of a level moves up until it has a left sibling.
 	at, last := index, len(results)-1
 	for _, aunt := range types.NewResults(results).ProveResult(index).Aunts {

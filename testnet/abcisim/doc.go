@@ -63,17 +63,32 @@
 //
 // Four organisations run a billing application for about three months of block time, on three nodes
 // without consensus. They write, correct and erase rows, change the schema, suspend and replace
-// views, approve scripts, upgrade, remove a member and found a successor. After each block, every
-// readable total must equal a model that forgets nothing, and joint definitions may have changed
-// only with the required approvals. Changefeeds, proofs and links are checked too, and in the end
-// every view must be readable. The flag -life-log prints the transactions.
+// views, approve scripts, remove a member and found a successor. A life begins on version 3, 4 or 5
+// of the protocol, and is upgraded amid writes. After each block, every readable total must equal a
+// model that forgets nothing, and joint definitions may have changed only with the required
+// approvals. Changefeeds, proofs and links are checked too, and in the end every view must be
+// readable. The model also covers:
+//
+//   - Schedules. Recurring scripts close months and note totals. No run may be early or left out,
+//     those that wait for a view must catch up, and votes must end them.
+//   - Attested answers and statements, through the verifier. An answer must be that of the previous
+//     block, and be refused to a role without privileges. A statement must have the lines,
+//     adjustments and formulas of its closing, however much has changed since.
+//   - Row programs. Statements and calls alternate with grants and revocations within a block.
+//   - Staged jobs, which take several blocks. They must commit whole and lose no concurrent write,
+//     and may fail with a conflict only after one.
+//
+// The seeds below 100 are half as long, and draw from all events. The default ones must contain
+// every kind of event. The flag -life-log prints the transactions. TestSimulation in node/private
+// has the life of an application in a private database.
 //
 // The search has no mempool, proposals, sessions, conflict detection, previews, deferred
-// statements, policies, corrected versions, stake, second recovery, or changefeeds and links of
-// streams. It erases only rows that all views have read, and a suspension ends before its backlog
-// would. The headers of links have one fake validator, a recovery runs neither weir found nor a
-// backup, and relations have a few hundred rows. A refusal is checked only for its SQLSTATE, and a
-// plan that admits to a loss is not checked for being right about it.
+// statements, policies, failed rows, corrected versions, stake, second recovery, or changefeeds and
+// links of streams. It erases only rows that all views have read, and a suspension ends before its
+// backlog would. The headers of links and proofs have one fake validator, a recovery runs neither
+// weir found nor a backup, and relations have a few hundred rows, so no closing is a large one. A
+// refusal is checked only for its SQLSTATE, and a plan that admits to a loss is not checked for
+// being right about it.
 //
 // # Suspensions, replacements and restarts
 //

@@ -71,7 +71,7 @@ func TestLastMemberOfAJointRoleCanPlan(t *testing.T) {
 	l := newLife(t, 1)
 	l.block()
 	l.install()
-	l.upgrade()
+	l.upgrade(4)
 	for l.present = []string{"alpha", "delta"}; !l.foundClearing(); {
 		l.block()
 	}

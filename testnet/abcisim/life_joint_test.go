@@ -1,6 +1,7 @@
 package abcisim
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math/big"
@@ -10,7 +11,7 @@ import (
 
 	"weir/app/members"
 	"weir/app/tx"
-	"weir/protocol/feature"
+	"weir/protocol/legacy"
 	"weir/stream/catalog"
 )
 
@@ -24,6 +25,7 @@ type jointScript struct {
 	yes     map[string]bool
 	refused int    // votes, as after its expiry
 	effect  func() // on the model
+	schedule
 }
 
 const payProcedure = `CREATE PROCEDURE clearing.pay(payee text, amount numeric)
@@ -43,6 +45,7 @@ const clearingSchema = `
 	CALL create_closing_view('bills', source => 'due', period => 'month');
 	CREATE TABLE accounts (org text PRIMARY KEY, balance numeric);
 	INSERT INTO accounts VALUES ('alpha', 0), ('beta', 0), ('gamma', 0), ('delta', 0);
+	CREATE TABLE accruals (at timestamptz, eur numeric);
 	CREATE STREAM journal (eur numeric) WITH (retention = '2 days');
 	CREATE MATERIALIZED VIEW turnover AS SELECT coalesce(sum(eur), 0) AS eur FROM journal;
 	CREATE FUNCTION record() RETURNS trigger LANGUAGE plpgsql AS $f$ BEGIN
@@ -51,7 +54,7 @@ const clearingSchema = `
 	CREATE TRIGGER credited AFTER UPDATE ON accounts FOR EACH ROW
 		WHEN (NEW.balance > OLD.balance) EXECUTE FUNCTION record();
 	%s;
-	GRANT EXECUTE ON PROCEDURE pay TO PUBLIC`
+	GRANT EXECUTE ON PROCEDURE pay TO %s`
 
 func (t tariff) sql() string {
 	return fmt.Sprintf("INSERT INTO tariff VALUES ('[0,%d)', %d), ('[%[1]d,)', %[3]d)", t.below,
@@ -65,7 +68,11 @@ func (l *life) foundClearing() bool {
 	}
 	c := &clearing{
 		members: slices.Clone(l.present), threshold: 2, tariff: tariff{2, 3, 5},
-		balances: sums{}, closed: sums{}, turnover: new(big.Rat),
+		balances: sums{}, closed: sums{}, settled: sums{}, accruals: sums{}, turnover: new(big.Rat),
+		callers: map[string]bool{"PUBLIC": true},
+	}
+	for _, org := range except(l.present, drawOne(l.draw, fourOrgs...)) {
+		c.callers[org] = true
 	}
 	script := fmt.Sprintf("CREATE ROLE clearing JOINT (%s) WITH (approvals = 2);",
 		strings.Join(c.members, ", "))
@@ -76,10 +83,14 @@ func (l *life) foundClearing() bool {
 		}
 	}
 	script += fmt.Sprintf(clearingSchema, c.tariff.sql(), c.dueSQL("", 1, 0),
-		fmt.Sprintf(payProcedure, 0))
+		fmt.Sprintf(payProcedure, 0), strings.Join(slices.Sorted(maps.Keys(c.callers)), ", "))
+	if l.Snapshot().Rules().Has(legacy.NewObjectsArePublic) { // these are private even from members
+		script += "; GRANT SELECT ON bills_closed, bills_periods TO " + strings.Join(c.members, ", ")
+	}
 	p := &jointScript{parties: c.members, effect: func() {
 		l.counts["joint roles"]++
 		l.clearing, l.formulas["due"] = c, newFormulas()
+		l.redefineBills()
 	}}
 	l.expect(l.propose(l.present[0], script, p), "")
 	for _, org := range l.present[1:] {
@@ -92,8 +103,9 @@ func (l *life) foundClearing() bool {
 func (l *life) propose(org, script string, p *jointScript) (rej *tx.Reject) {
 	options := ""
 	if l.clearing != nil {
-		if options = ", role => 'clearing'"; !p.urgent && l.oneIn(4) {
-			p.at = l.now.Add(time.Duration(1+l.draw.IntN(8*24)) * time.Hour)
+		if options = ", role => 'clearing'"; p.run != nil || !p.urgent && l.oneIn(4) {
+			p.at = l.now.Truncate(time.Second).Add(time.Duration(1+l.draw.IntN(8*24)) * time.Hour)
+			p.tryAt = p.at.UnixMicro()
 			options += fmt.Sprintf(", at => '%s'", timeText(p.at))
 		}
 	}
@@ -114,14 +126,19 @@ func (l *life) lastProposal() int64 {
 	return rows[len(rows)-1][0].I
 }
 
-func (l *life) stateOf(id int64) string {
+// Columns of weir_proposals.
+const proposalState, proposalCode, proposalEndsAt = 3, 4, 8
+
+func (l *life) proposal(id int64, column int) string {
 	for _, row := range members.Read(l.Snapshot(), &members.Proposals) {
 		if row[0].I == id {
-			return row[3].S
+			return textOf(row[column])
 		}
 	}
 	return "deleted"
 }
+
+func (l *life) stateOf(id int64) string { return l.proposal(id, proposalState) }
 
 // jointMember returns a random member of the joint role that can sign.
 func (l *life) jointMember() string {
@@ -151,6 +168,10 @@ func (l *life) orRevoked(states ...string) []string {
 func (l *life) agreeNow(script string) {
 	p := &jointScript{urgent: true, effect: func() {}}
 	l.expect(l.propose(l.jointMember(), script, p), "", "55000", "54000", "42703")
+	l.approveAll(p)
+}
+
+func (l *life) approveAll(p *jointScript) {
 	for _, org := range l.clearing.members {
 		if slices.Contains(l.proposals, p) && slices.Contains(l.present, org) {
 			l.cast(org, p, true)
@@ -166,7 +187,10 @@ func (l *life) vote() {
 			return
 		}
 		p, org := drawOne(l.draw, l.proposals...), l.jointMember()
-		if p.refused > 2 || l.cast(org, p, !l.oneIn(8)) == nil {
+		if p.running && !l.oneIn(8) {
+			continue
+		}
+		if p.refused > 2 || l.cast(org, p, !l.oneIn(8) && (!p.running || l.oneIn(2))) == nil {
 			continue
 		}
 		if p.refused++; slices.Contains(l.proposals, p) && slices.Contains(l.present, p.by) &&
@@ -184,6 +208,9 @@ func (l *life) cast(org string, p *jointScript, yes bool) (rej *tx.Reject) {
 			l.countVote(org, p, yes)
 		}
 	}, fmt.Sprintf("CALL vote(%d, %t)", p.id, yes))
+	if l.clearing != nil && l.oneIn(3) { // it meets what the script changes
+		l.pay()
+	}
 	l.block()
 	return rej
 }
@@ -193,7 +220,9 @@ func (l *life) countVote(org string, p *jointScript, yes bool) {
 	if p.yes[org] && !yes {
 		l.counts["withdrawn approvals"]++
 	}
-	if p.yes[org] = yes; yes && p.at.IsZero() && l.approved(p) {
+	if p.yes[org] = yes; p.running {
+		l.checkEnd(p)
+	} else if yes && p.at.IsZero() && l.approved(p) {
 		if state := l.stateOf(p.id); state != members.Passed {
 			l.fatalf("proposal %d has the required approvals, but is %s", p.id, state)
 		}
@@ -205,36 +234,48 @@ func (l *life) approved(p *jointScript) bool {
 	if slices.ContainsFunc(p.parties, func(org string) bool { return !p.yes[org] }) {
 		return false
 	}
-	c, n := l.clearing, 0
-	if c == nil {
-		return true
-	}
+	return l.clearing == nil || l.clearing.reachesThreshold(p, true)
+}
+
+// reachesThreshold reports whether enough members have voted for a script, or against it.
+func (c *clearing) reachesThreshold(p *jointScript, yes bool) bool {
+	n := 0
 	for _, org := range c.members {
-		if p.yes[org] {
+		if vote, voted := p.yes[org]; voted && vote == yes {
 			n++
 		}
 	}
 	return n >= c.threshold
 }
 
+func (l *life) forget(p *jointScript) {
+	l.proposals = slices.DeleteFunc(l.proposals, func(q *jointScript) bool { return q == p })
+}
+
 func (l *life) apply(p *jointScript) {
 	l.counts["scripts"]++
-	l.proposals = slices.DeleteFunc(l.proposals, func(q *jointScript) bool { return q == p })
+	l.forget(p)
 	l.ran = true
 	p.effect()
 }
 
 // checkProposals applies the scheduled scripts that have run, and forgets those that never will.
 func (l *life) checkProposals() {
-	byTime := func(a, b *jointScript) int { return a.at.Compare(b.at) }
+	byTime := func(a, b *jointScript) int { return cmp.Compare(a.tryAt, b.tryAt) }
 	for _, p := range slices.SortedStableFunc(slices.Values(l.proposals), byTime) {
 		switch state := l.stateOf(p.id); {
-		case state == members.Open, state == members.Approved:
+		case state == members.Approved:
+			l.checkSchedule(p)
+		case p.running && state == members.Open && p.yes[l.returning]: // it must approve again
+			p.running = false
+		case p.running:
+			l.fatalf("the recurring proposal %d is %s", p.id, state)
+		case state == members.Open:
 		case state != members.Passed:
 			if l.logf("proposal %d is %s", p.id, state); state == members.Lapsed {
 				l.counts["lapsed scripts"]++
 			}
-			l.proposals = slices.DeleteFunc(l.proposals, func(q *jointScript) bool { return q == p })
+			l.forget(p)
 		case !l.approved(p) || p.at.After(l.now):
 			l.fatalf("proposal %d has run without the required approvals, or early: %v, at %v", p.id,
 				p.yes, p.at)
@@ -259,7 +300,9 @@ func (l *life) checkJointObjects() {
 		}
 	}
 	for _, f := range cat.Functions("") {
-		now[f.ID] = fmt.Sprint(f.Name, f.Owner, catalog.Object{Function: f}.Meaning())
+		if f.Owner == "clearing" {
+			now[f.ID] = fmt.Sprint(f.Name, catalog.Object{Function: f}.Meaning())
+		}
 	}
 	for _, p := range l.clearing.providers {
 		r := l.def(p.org + "_usage")
@@ -297,20 +340,16 @@ func (l *life) changeThreshold() {
 	})
 }
 
-func (l *life) closePeriod() {
-	c, month := l.clearing, monthOf(l.now.Add(-time.Duration(l.draw.IntN(60))*oneDay))
-	if c == nil || slices.Contains(c.periods, month) {
+// changeCallers grants or revokes the privilege to pay.
+func (l *life) changeCallers() {
+	c, grantee := l.clearing, drawOne(l.draw, "PUBLIC", drawOne(l.draw, l.present...))
+	if c == nil {
 		return
 	}
-	empty := ""
-	if l.Snapshot().Rules().Supports(feature.FinalPeriods) {
-		empty = ", empty => true"
-	}
-	l.agree("CALL create_closing_view('bills', source => 'due', period => 'month'); "+
-		"CALL close_period('bills', '"+month+"'"+empty+")", func() {
-		l.counts["closed periods"]++
-		c.periods = append(c.periods, month)
-		c.closed.addAll(l.due(), inMonths([]string{month}, 1, 0))
+	granted := !c.callers[grantee]
+	l.agree(privilegeSQL(granted, "EXECUTE ON PROCEDURE pay", grantee), func() {
+		l.counts["changed callers"]++
+		c.callers[grantee] = granted
 	})
 }
 

@@ -18,6 +18,7 @@ import (
 type lifeModel struct {
 	present   []string // the organisations that can sign; the first is always alpha
 	absent    []string // since a recovery
+	returning string   // one of those, during the vote on its return
 	providers []*provider
 	formulas  map[string]*formulas // of the views that get replaced, by name
 	shared    sums                 // like daily, for two streams; nil if version 3 began the life
@@ -38,12 +39,17 @@ type provider struct {
 	usage     []*usage // all rows; a row's id is its index, and its offset
 	nextID    int
 	watermark time.Time
-	kwh, rows sums // by month and customer
-	daily     sums // by the end of the day, without rows that came after it had closed
-	wallet    sums // by customer
-	seen      sums // what a statement of a group has read from the view turnover
-	versions  sums // by customer: how often the wallet has been written
-	expired   int  // rows, as last observed
+	kwh, rows sums   // by month and customer
+	daily     sums   // by the end of the day, without rows that came after it had closed
+	wallet    sums   // by customer
+	seen      sums   // what a statement of a group has read from the view turnover
+	versions  sums   // by customer: how often the wallet has been written
+	expired   int    // rows, as last observed
+	tier      string // the present label in all rows of the wallet
+	// grants has the privileges of others on the wallet and its procedure, as in "UPDATE beta". It is
+	// nil until that procedure exists.
+	grants  map[string]bool
+	definer bool // of that procedure
 }
 
 // usage is a row of a provider's stream.
@@ -84,8 +90,16 @@ type clearing struct {
 	fee       int64
 	balances  sums // by organisation
 	turnover  *big.Rat
-	periods   []string // closed months
-	closed    sums     // by month and customer
+	callers   map[string]bool // of the procedure pay: organisations, and PUBLIC
+	accruals  sums            // by the time for which their run was scheduled
+	periods   []string        // closed months
+	closed    sums            // by month and customer
+	settled   sums            // likewise
+	// invoices has the periods that were closed with a statement. It is nil while the closing view is
+	// one of version 4.
+	invoices map[string]*invoice
+	// renewing is set while the queries of version 4 are being replaced, which know no settlement.
+	renewing bool
 }
 
 // tariff has one price for the customers below a number, and one for the others.
@@ -199,6 +213,13 @@ func (m *lifeModel) due() sums {
 	return due
 }
 
+// adjustments returns what is neither closed nor settled of the closed months.
+func (m *lifeModel) adjustments() sums {
+	c, negated := m.clearing, inMonths(nil, 0, -1)
+	return sums{}.addAll(m.due(), inMonths(c.periods, 1, 0)).addAll(c.closed, negated).
+		addAll(c.settled, negated)
+}
+
 // byCustomer is an argument of addAll that sums over all months.
 func byCustomer(times int64) func(_, customer string) (string, int64) {
 	return func(_, customer string) (string, int64) { return customer, times }
@@ -217,7 +238,7 @@ func inMonths(months []string, in, out int64) func(month, customer string) (stri
 	}
 }
 
-// check compares the state after a block with the model.
+// check compares the state after a block with the model, wherever a client could read it.
 func (l *life) check() {
 	snap := l.Snapshot()
 	l.observe()
@@ -233,46 +254,77 @@ func (l *life) check() {
 	}
 	for _, p := range l.providers {
 		l.checkStream(p)
-		l.compare(p.org+"_used", "month customer kwh", l.used(p))
-		l.compare(p.org+"_used", "month customer n", p.rows)
-		l.compare(p.org+"_gap", "customer kwh",
-			sums{}.addAll(l.used(l.providers[0]), byCustomer(1)).addAll(p.kwh, byCustomer(-1)).
+	}
+	for _, t := range l.totals() {
+		if def := l.def(t.name); l.readable(def) {
+			l.counts["comparisons of totals"]++
+			l.compare(t.name+" ("+t.columns+")", l.sumsOf(def, l.Height(), t.columns), t.want)
+		}
+	}
+}
+
+// total is what some columns of a relation must add up to. The last one has the amounts.
+type total struct {
+	name, columns string
+	want          sums
+}
+
+func (m *lifeModel) totals() (all []total) {
+	add := func(name, columns string, want sums) { all = append(all, total{name, columns, want}) }
+	for _, p := range m.providers {
+		add(p.org+"_used", "month customer kwh", m.used(p))
+		add(p.org+"_used", "month customer n", p.rows)
+		add(p.org+"_gap", "customer kwh",
+			sums{}.addAll(m.used(m.providers[0]), byCustomer(1)).addAll(p.kwh, byCustomer(-1)).
 				addAll(p.wallet, unchanged))
 		if p.audited {
-			l.compare(p.org+"_writes", "customer n", p.versions)
+			add(p.org+"_writes", "customer n", p.versions)
 		}
-		l.compare(p.org+"_daily", "window_end kwh", l.closedDays(p.org+"_daily", p.daily, p.watermark))
-		l.compare(p.org+"_wallet", "customer eur", p.wallet)
-		l.compare(p.org+"_wallet", "customer seen", p.seen)
+		add(p.org+"_daily", "window_end kwh", m.closedDays(p.org+"_daily", p.daily, p.watermark))
+		add(p.org+"_wallet", "customer eur", p.wallet)
+		add(p.org+"_wallet", "customer seen", p.seen)
+		add(p.org+"_wallet", "tier customer", // the sum of their numbers
+			sums{p.tier: ratOf(lifeCustomers * (lifeCustomers - 1) / 2)})
 	}
-	if l.shared != nil {
-		l.compare("shared", "window_end kwh", l.closedDays("shared", l.shared, l.sharedWatermark()))
+	if m.shared != nil {
+		add("shared", "window_end kwh", m.closedDays("shared", m.shared, m.sharedWatermark()))
 	}
-	if c := l.clearing; c != nil {
-		due := l.due()
-		l.compare("due", "month customer eur", due)
-		l.compare("total", "customer eur", sums{}.addAll(due, byCustomer(1)))
-		l.compare("bills_closed", "month customer eur", c.closed)
-		l.compare("bills", "month customer eur",
-			maps.Clone(c.closed).addAll(due, inMonths(c.periods, 0, 1)))
-		open := sums{}.addAll(due, inMonths(c.periods, 1, 0)).addAll(c.closed, inMonths(nil, 0, -1))
-		if settled := l.Snapshot().Catalog.Find("clearing.bills_settled"); settled != nil {
-			open.addAll(l.sumsOf(settled, l.Height(), "month customer eur"), inMonths(nil, 0, -1))
-		}
-		l.compare("bills_adjustments", "month customer eur", open)
-		l.compare("accounts", "org balance", c.balances)
-		turnover := sums{}
-		turnover.add("", c.turnover, 1)
-		l.compare("turnover", "eur", turnover)
+	c := m.clearing
+	if c == nil {
+		return all
 	}
+	due, turnover := m.due(), sums{}
+	add("due", "month customer eur", due)
+	add("total", "customer eur", sums{}.addAll(due, byCustomer(1)))
+	add("bills_closed", "month customer eur", c.closed)
+	add("bills", "month customer eur", maps.Clone(c.closed).addAll(due, inMonths(c.periods, 0, 1)))
+	open := m.adjustments()
+	if c.renewing {
+		open.addAll(c.settled, inMonths(nil, 0, 1))
+	}
+	add("bills_adjustments", "month customer eur", open)
+	if c.invoices != nil {
+		add("bills_settled", "month customer eur", c.settled)
+	}
+	add("accounts", "org balance", c.balances)
+	add("accruals", "at eur", c.accruals)
+	turnover.add("", c.turnover, 1)
+	add("turnover", "eur", turnover)
+	return all
 }
 
 // switchFormulas lets the new factors of a view apply once it has no replacement in progress.
 func (l *life) switchFormulas() {
+	switched := func(name string) bool {
+		return l.Snapshot().Catalog.ByID(catalog.SuccessorOf(l.def(name).ID)) == nil
+	}
 	for name, f := range l.formulas {
-		if f.next != nil && l.Snapshot().Catalog.ByID(catalog.SuccessorOf(l.def(name).ID)) == nil {
+		if f.next != nil && switched(name) {
 			f.current, f.next = f.next, nil
 		}
+	}
+	if c := l.clearing; c != nil && c.renewing {
+		c.renewing = !switched("bills_adjustments")
 	}
 }
 
@@ -348,28 +400,25 @@ func (l *life) sumsOf(def *catalog.Relation, height int64, columns string) sums 
 	if !ok {
 		l.fatalf("%s lacks one of the columns %s", def.Name, columns)
 	}
+	return l.addUp(def.Name, rows)
+}
+
+func (l *life) addUp(what string, rows [][]string) sums {
 	out := sums{}
 	for _, row := range rows {
 		last := len(row) - 1
 		amount, ok := new(big.Rat).SetString(row[last])
 		if !ok {
-			l.fatalf("%s has the row %q", def.Name, row)
+			l.fatalf("%s has the row %q", what, row)
 		}
 		out.add(strings.Join(row[:last], ","), amount, 1)
 	}
 	return out
 }
 
-// compare checks a relation whenever a client could read it.
-func (l *life) compare(name, columns string, want sums) {
-	def := l.def(name)
-	if !l.readable(def) {
-		return
-	}
-	l.counts["comparisons of totals"]++
-	if got := l.sumsOf(def, l.Height(), columns); !got.equal(want) {
-		l.fatalf("%s (%s) differs from the model: %s", name, columns,
-			difference(got.lines(), want.lines()))
+func (l *life) compare(what string, got, want sums) {
+	if !got.equal(want) {
+		l.fatalf("%s differs from the model: %s", what, difference(got.lines(), want.lines()))
 	}
 }
 

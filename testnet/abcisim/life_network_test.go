@@ -14,6 +14,7 @@ import (
 	"weir/app/members"
 	"weir/app/tx"
 	"weir/protocol"
+	"weir/protocol/legacy"
 )
 
 // decide passes a proposal of the network. A member has no vote on its own removal.
@@ -30,16 +31,39 @@ func (l *life) decide(statement string) {
 	}
 }
 
-// upgrade votes for version 4, which takes effect some blocks later amid other events.
-func (l *life) upgrade() bool {
-	if l.upgraded() {
-		return true
+// upgrade votes for a version once the network has the one before. It takes effect some blocks
+// later, amid other events.
+func (l *life) upgrade(version uint32) bool {
+	if l.version != version-1 {
+		return l.version >= version
 	}
-	l.decide(fmt.Sprintf("CALL upgrade(4, %d)", l.Height()+12+l.draw.Int64N(10)))
+	l.upgradeAt = l.Height() + 12 + l.draw.Int64N(10)
+	l.decide(fmt.Sprintf("CALL upgrade(%d, %d, '%s')", version, l.upgradeAt,
+		protocol.UpgradeName("life", version)))
 	l.announceSupport()
-	l.counts["upgrades"]++
-	l.upgrading = true
 	return true
+}
+
+// noteUpgrade applies to the model what the last block has changed if it began a version.
+func (l *life) noteUpgrade() {
+	was, rules := protocol.For(l.version), l.Snapshot().Rules()
+	if rules.Version() == l.version {
+		return
+	}
+	l.logf("this is version %d", rules.Version())
+	l.version, l.upgradeAt = rules.Version(), 0
+	if bug := legacy.EverybodyCallsDefiners; l.clearing != nil && was.Has(bug) && !rules.Has(bug) {
+		delete(l.clearing.callers, "PUBLIC")
+	}
+	if l.version < protocol.Newest {
+		l.counts["upgrades"]++
+		return
+	}
+	l.counts["upgrades to the newest version"]++
+	wrote := func(r tx.Result) bool { return r.Rejected == nil && r.Ops[0].Rows > 0 }
+	if l.clearing != nil && slices.ContainsFunc(l.LastBlock.Txs, wrote) {
+		l.counts["upgrades amid writes"]++
+	}
 }
 
 func (l *life) announceSupport() {
@@ -89,7 +113,7 @@ func (l *life) depart() bool {
 
 // recoverNetwork founds a successor, often without some members.
 func (l *life) recoverNetwork() bool {
-	for len(l.present) > 2 && !l.oneIn(3) {
+	for len(l.present) > 2 && (l.complete || !l.oneIn(3)) {
 		org := l.lose()
 		if l.present = except(l.present, org); l.upgraded() {
 			l.absent = append(l.absent, org)
@@ -103,7 +127,7 @@ func (l *life) recoverNetwork() bool {
 	l.check()
 	l.resend()
 	l.block()
-	if l.upgrading && !l.upgraded() {
+	if l.upgradeAt != 0 {
 		l.announceSupport()
 	}
 	l.trustSuccessor()
@@ -116,11 +140,14 @@ func (l *life) readmit() bool {
 		return false
 	}
 	org := l.absent[0]
+	l.returning = org
 	l.decide(fmt.Sprintf("CREATE ROLE %s ADMIN '%x'", org, publicKey(OrgKey(org))))
 	l.counts["returns"]++
-	l.present, l.absent = append(l.present, org), l.absent[1:]
+	l.present, l.absent, l.returning = append(l.present, org), l.absent[1:], ""
 	for _, p := range l.proposals {
-		delete(p.yes, org)
+		if p.yes[org] {
+			delete(p.yes, org)
+		}
 	}
 	return len(l.absent) == 0
 }

@@ -101,10 +101,13 @@ func (l *life) replaceWindows() {
 
 // rollBack plans a definition that a view had earlier.
 func (l *life) rollBack() {
-	name, _ := l.replaceable()
-	if earlier := l.formulas[name].earlier; len(earlier) > 0 {
-		d := earlier[len(earlier)-1]
-		l.planView(name, d.sql, factor{"", d.factor}, "rollbacks")
+	for range 4 {
+		name, _ := l.replaceable()
+		if earlier := l.formulas[name].earlier; len(earlier) > 0 {
+			d := earlier[len(earlier)-1]
+			l.planView(name, d.sql, factor{"", d.factor}, "rollbacks")
+			return
+		}
 	}
 }
 
@@ -280,25 +283,28 @@ func (l *life) changeColumn() {
 // both the table and a stream store.
 func (l *life) changeTable() {
 	p := l.provider()
-	text := "ALTER TABLE ORG_wallet ADD COLUMN note int DEFAULT 7"
+	tier, text := p.tier, "ALTER TABLE ORG_wallet ADD COLUMN note int DEFAULT 7"
 	switch has := slices.ContainsFunc(l.def(p.org+"_wallet").Columns, isNote); {
 	case !l.upgraded():
 		return
 	case !p.audited && l.oneIn(3):
-		text = drawOne(l.draw, "ALTER TYPE ORG_tier RENAME VALUE 'basic' TO 'plain'",
-			"ALTER TYPE ORG_tier RENAME VALUE 'plain' TO 'basic'")
+		tier = map[string]string{"basic": "plain", "plain": "basic"}[tier]
+		text = fmt.Sprintf("ALTER TYPE ORG_tier RENAME VALUE '%s' TO '%s'", p.tier, tier)
 	case has && !p.audited && l.oneIn(2): // a history keeps its types and labels
 		text = "ALTER TABLE ORG_wallet ALTER note TYPE numeric"
 	case has:
 		text = "ALTER TABLE ORG_wallet DROP note"
 	}
-	rej := l.exec(p.org, strings.ReplaceAll(text, "ORG", p.org)).Rejected
-	if l.expect(rej, "", "55000", "22023", "42501") { // joint views can pin the enum
-		if l.counts["changed tables"]++; strings.Contains(text, "TYPE") ||
-			strings.Contains(text, "DROP note") {
+	l.submitSQL(p.org, func(r tx.Result) {
+		if !l.expect(r.Rejected, "", "55000", "42501") { // joint views can pin the enum
+			return
+		}
+		l.counts["changed tables"]++
+		if p.tier = tier; strings.Contains(text, "TYPE") || strings.Contains(text, "DROP note") {
 			l.interruptedAt[l.def(p.org+"_wallet").ID] = l.Height()
 		}
-	}
+	}, strings.ReplaceAll(text, "ORG", p.org))
+	l.block()
 }
 
 func isNote(c catalog.Column) bool { return c.Name == "note" && !c.Dropped() }

@@ -5,6 +5,7 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"reflect"
 	"regexp"
 	"runtime"
 	"runtime/debug"
@@ -21,9 +22,16 @@ import (
 )
 
 var (
-	lives   = flag.Uint64("lives", 2, "number of seeds for TestLife, from -seed on")
+	lives   = flag.Uint64("lives", 1, "number of seeds for TestLife, from -seed on")
 	lifeLog = flag.Bool("life-log", false, "print the transactions of TestLife")
 )
+
+// lifeSeeds are the default seeds. If they come to lack a kind, choose others below completeSeeds
+// by the output of -v.
+var lifeSeeds = []uint64{3, 4}
+
+// The seeds below completeSeeds are short, but have all events and milestones.
+const completeSeeds = 100
 
 // lifeKinds are the events and comparisons that the default seeds must contain.
 var lifeKinds = []string{
@@ -36,6 +44,12 @@ var lifeKinds = []string{
 	"repairs", "changed retentions", "replaced windows", "corrections", "erasures",
 	"changed tables", "overlapping suspensions",
 	"upgrades", "departures", "elections", "recoveries", "returns", "restarts", "imports",
+	"upgrades to the newest version", "upgrades amid writes", "recurring runs", "late runs",
+	"retried scripts", "ended scripts", "periods closed on schedule", "settled adjustments",
+	"attested answers", "refused answers", "statements", "statements with adjustments",
+	"row programs", "calls as row programs", "writes after a grant in their block",
+	"writes after a revocation in their block", "changed callers", "refused payments",
+	"staged jobs", "conflicts of jobs",
 	"comparisons of links", "comparisons of changefeeds", "comparisons of totals", "proofs",
 }
 
@@ -44,8 +58,14 @@ var lifeKinds = []string{
 func TestLife(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
 	defer debug.SetGCPercent(debug.SetGCPercent(400))
-	counts, first := map[string]int{}, cmp.Or(*seed, 111) // seeds 111 and 112 have every kind
-	for s := first; s < first+*lives; s++ {
+	counts, seeds := map[string]int{}, lifeSeeds
+	if *seed != 0 {
+		seeds = nil
+		for i := range *lives {
+			seeds = append(seeds, *seed+i)
+		}
+	}
+	for _, s := range seeds {
 		passed := t.Run(fmt.Sprint("seed ", s), func(t *testing.T) {
 			l := newLife(t, s)
 			l.run()
@@ -69,10 +89,7 @@ func missingKinds(counts map[string]int) []string {
 	return slices.DeleteFunc(slices.Clone(lifeKinds), func(k string) bool { return counts[k] > 0 })
 }
 
-const (
-	oneDay    = 24 * time.Hour
-	lifeSteps = 130 // about three months
-)
+const oneDay = 24 * time.Hour
 
 // life is one seed of TestLife.
 type life struct {
@@ -80,18 +97,22 @@ type life struct {
 	lifeModel
 	draw   *rand.Rand // separate from the choices of crashes
 	counts map[string]int
+	// complete is set below completeSeeds.
+	complete bool
 
 	queue  []queuedTx // the next block
 	sent   []queuedTx // writes that have been acknowledged
 	agenda []laterTask
 
 	logged          string // by logViews
-	upgrading       bool   // an upgrade has been voted for
+	version         uint32 // of the protocol in the last block
+	upgradeAt       int64  // the height of an upgrade that has been voted for, or 0
 	unhashedImports bool   // a link has imported rows under version 3
 
 	observed *followers // has the rows of every relation at every height
 	feeds    []*follower
 	source   *linkSource // nil until there is a link
+	job      *stagedJob  // nil unless one is in progress
 	// interruptedAt has the last height at which each view was suspended, or each table rewritten.
 	interruptedAt map[uint32]int64
 }
@@ -115,16 +136,18 @@ type laterTask struct {
 
 func newLife(t *testing.T, seed uint64) *life {
 	draw := rand.New(rand.NewPCG(seed, 74))
+	version := drawOne(draw, 3, protocol.Newest-1, protocol.Newest-1, protocol.Newest)
 	// Small backfills spread replacements and handovers over several blocks.
 	x := NewScript(t, "orgs=(alpha, beta, gamma, delta)",
-		fmt.Sprint("version=", drawOne(draw, 3, protocol.Newest)),
-		fmt.Sprint("checkpoint_blocks=", drawOne(draw, 1, 4, 20)),
+		fmt.Sprint("version=", version),
+		fmt.Sprint("checkpoint_blocks=", drawOne(draw, 3, 10, 30)),
 		fmt.Sprint("backfill_rows=", drawOne(draw, 40, 120, 100_000)))
 	x.rng, x.SkipChecks = rand.New(rand.NewPCG(seed, 75)), true
 	third := newNode()
 	third.window, third.versions = scriptWindow, 1
 	l := &life{
 		Script: x, lifeModel: newLifeModel(), draw: draw, counts: map[string]int{},
+		version: version, complete: seed < completeSeeds,
 		interruptedAt: map[uint32]int64{},
 		observed:      &followers{sim: x.sim, sources: map[*app.App]*changefeed.Source{}},
 	}
@@ -137,39 +160,75 @@ func drawOne[T any](r *rand.Rand, list ...T) T { return list[r.IntN(len(list))] 
 
 func (l *life) oneIn(n int) bool { return l.draw.IntN(n) == 0 }
 
-func (l *life) run() {
-	l.block()
-	l.install()
-	// Each of these happens at most once, from a random step on as soon as it can.
-	type milestone struct {
-		step int
-		try  func() bool
+// steps returns the length of the life: about seven weeks, or three months.
+func (l *life) steps() int {
+	if l.complete {
+		return 70
 	}
-	milestones := []milestone{
-		{l.draw.IntN(lifeSteps / 2), l.upgrade},
-		{l.draw.IntN(lifeSteps / 3), l.foundClearing},
-		{l.draw.IntN(lifeSteps), l.createLinks},
-		{l.draw.IntN(lifeSteps * 3 / 2), l.depart},
-		{l.draw.IntN(lifeSteps * 3 / 2), l.recoverNetwork},
-		{l.draw.IntN(lifeSteps), l.readmit},
+	return 130
+}
+
+// milestone happens at most once, from its step on as soon as it can.
+type milestone struct {
+	step int
+	try  func() bool
+}
+
+func (l *life) drawMilestones() []milestone {
+	steps := l.steps()
+	if l.complete {
+		steps /= 2
 	}
-	// A seed favours some events and lacks others, which makes rare combinations more likely.
-	var events []func()
+	return []milestone{
+		{l.draw.IntN(steps / 3), func() bool { return l.upgrade(4) }},
+		{l.draw.IntN(steps * 2 / 3), func() bool { return l.upgrade(protocol.Newest) }},
+		{l.draw.IntN(steps / 3), l.foundClearing},
+		{l.draw.IntN(l.steps()), l.createLinks},
+		{l.draw.IntN(steps * 3 / 2), l.depart},
+		{l.draw.IntN(steps * 3 / 2), l.recoverNetwork},
+		{l.draw.IntN(l.steps()), l.readmit},
+	}
+}
+
+// drawEvents favours some events and omits others, which makes rare combinations more likely.
+func (l *life) drawEvents() (events []func()) {
 	for _, event := range []func(){
 		l.replaceView, l.replaceView, l.rollBack, l.replaceProcedure, l.changeColumn,
 		l.changeTariff, l.changeThreshold, l.closePeriod, l.actAlone, l.suspend, l.resend,
 		l.restart, l.prove, l.changeRetention, l.replaceWindows, l.erase, l.changeTable,
-		l.revokeBriefly,
+		l.revokeBriefly, l.recur, l.changeCallers, l.delegate, l.beginJob,
 	} {
-		events = append(events, slices.Repeat([]func(){event}, drawOne(l.draw, 0, 1, 1, 2, 4))...)
+		n := drawOne(l.draw, 0, 1, 1, 2, 4)
+		if l.complete {
+			n = 1
+		}
+		events = append(events, slices.Repeat([]func(){event}, n)...)
 	}
-	for step := range lifeSteps {
+	if l.complete { // their kinds take several of them
+		events = append(events, l.closePeriod, l.recur, l.beginJob)
+	}
+	return events
+}
+
+func (l *life) run() {
+	l.block()
+	l.install()
+	milestones, events := l.drawMilestones(), l.drawEvents()
+	for step := range l.steps() {
 		l.Advance(time.Duration(l.draw.IntN(drawOne(l.draw, 1, 36, 72))) * time.Hour)
 		l.doTasks(func(t laterTask) bool { return !t.at.After(l.now) })
-		for range 1 + l.draw.IntN(4) {
-			drawOne(l.draw, l.appendUsage, l.appendUsage, l.retract, l.update, l.pay, l.sendGroup)()
+		l.write()
+		for l.upgradeAt > l.Height()+1 && l.upgradeAt <= l.Height()+4 { // an upgrade under load
+			l.block()
+			l.write()
 		}
-		if len(events) > 0 {
+		l.continueJob()
+		if l.complete { // in rounds, so that none is left out
+			if step%len(events) == 0 {
+				l.draw.Shuffle(len(events), reflect.Swapper(events))
+			}
+			events[step%len(events)]()
+		} else if len(events) > 0 {
 			drawOne(l.draw, events...)()
 		}
 		milestones = slices.DeleteFunc(milestones,
@@ -184,14 +243,24 @@ func (l *life) run() {
 			l.repair(false)
 		}
 		l.relay()
+		if l.oneIn(3) {
+			drawOne(l.draw, l.attestTotal, l.attestTotal, l.attestStatement)()
+		}
 		l.block()
 		l.followFeeds()
 	}
 	l.settle()
 }
 
+// write adds some of the everyday transactions to the next block.
+func (l *life) write() {
+	for range 1 + l.draw.IntN(4) {
+		drawOne(l.draw, l.appendUsage, l.appendUsage, l.retract, l.update, l.pay, l.sendGroup)()
+	}
+}
+
 // settle ends all suspensions. Every view must then become readable, and so be compared, and every
-// link must catch up.
+// link and schedule must catch up. All closed periods must still have their statements.
 func (l *life) settle() {
 	l.doTasks(func(laterTask) bool { return true })
 	for len(l.absent) > 0 { // a repair may need their approval
@@ -203,6 +272,14 @@ func (l *life) settle() {
 		}
 		l.repair(i > 100 && i%2 == 0)
 		l.relay()
+		l.block()
+	}
+	l.awaitSchedules()
+	l.endSchedules()
+	if l.clearing != nil {
+		for _, month := range l.clearing.periods {
+			l.attestPeriod(month)
+		}
 		l.block()
 	}
 	l.counts["blocks"] += int(l.Height())
@@ -259,6 +336,7 @@ func (l *life) block() {
 		txs = append(txs, s.raw)
 	}
 	l.must(l.TryBlock(txs))
+	l.noteUpgrade()
 	for i, r := range l.LastBlock.Txs {
 		l.logf("%s\n\t%v", queue[i].text, r.Rejected)
 		queue[i].done(r)
@@ -275,8 +353,10 @@ func (l *life) restart() {
 	l.must(l.crash(drawOne(l.draw, l.nodes...)))
 }
 
+func (l *life) supports(f feature.Since) bool { return l.Snapshot().Rules().Supports(f) }
+
 // upgraded reports whether the network has left protocol version 3.
-func (l *life) upgraded() bool { return l.Snapshot().Rules().Supports(feature.JointRoles) }
+func (l *life) upgraded() bool { return l.supports(feature.JointRoles) }
 
 func (l *life) logf(format string, args ...any) {
 	if *lifeLog {

@@ -29,7 +29,7 @@ func (l *life) install() {
 		p := &provider{
 			org: org, column: "kwh", retention: time.Duration(1+l.draw.IntN(9)) * oneDay,
 			kwh: sums{}, rows: sums{}, daily: sums{}, wallet: sums{}, seen: sums{},
-			versions: sums{}, audited: l.oneIn(2),
+			versions: sums{}, tier: "basic", audited: l.oneIn(2),
 		}
 		for customer := range lifeCustomers {
 			p.versions.add(fmt.Sprint(customer), ratOf(1), 1)
@@ -225,7 +225,7 @@ func (l *life) send(org string, w checkedWrite) {
 
 func (l *life) update() {
 	p := l.provider()
-	l.send(p.org, l.walletWrite(p))
+	l.send(p.org, l.walletWrite(p, false))
 }
 
 func (l *life) pay() {
@@ -234,12 +234,20 @@ func (l *life) pay() {
 	}
 }
 
-// walletWrite changes a balance, and must fail exactly if that would become negative.
-func (l *life) walletWrite(p *provider) checkedWrite {
+// walletWrite changes a balance, by a statement or a call. It must fail exactly if the balance
+// would become negative.
+func (l *life) walletWrite(p *provider, called bool) checkedWrite {
 	customer, eur, sign := fmt.Sprint(l.draw.IntN(lifeCustomers)), l.amount(), drawOne(l.draw, -1, 1)
+	text := "UPDATE %s.%[1]s_wallet SET eur = eur + %d * %s WHERE customer = %s"
+	switch {
+	case called:
+		text = "CALL %s.%[1]s_credit(%[4]s, %[2]d, %[3]s)"
+	case sign > 0 && l.oneIn(3):
+		text = "INSERT INTO %s.%[1]s_wallet AS w (customer, eur) VALUES (%[4]s, %[2]d * %[3]s) " +
+			"ON CONFLICT (customer) DO UPDATE SET eur = w.eur + excluded.eur"
+	}
 	return checkedWrite{
-		fmt.Sprintf("UPDATE %s_wallet SET eur = eur + %d * %s WHERE customer = %s", p.org, sign,
-			eur.FloatString(3), customer),
+		fmt.Sprintf(text, p.org, sign, eur.FloatString(3), customer),
 		func(rej *tx.Reject) {
 			if has := p.wallet[customer]; sign < 0 && (has == nil || has.Cmp(eur) < 0) {
 				l.expect(rej, "23514")
@@ -259,13 +267,18 @@ func (l *life) payment(payer string) checkedWrite {
 	return checkedWrite{
 		fmt.Sprintf("CALL clearing.pay('%s', %s)", payee, eur.FloatString(3)),
 		func(rej *tx.Reject) {
+			c := l.clearing
+			if !c.callers[payer] && !c.callers["PUBLIC"] {
+				l.expect(rej, "42501")
+				l.counts["refused payments"]++
+				return
+			}
 			if payee == payer {
 				l.expect(rej, "P0001")
 				return
 			}
 			l.expect(rej, "")
 			l.counts["payments"]++
-			c := l.clearing
 			c.balances.add(payer, eur, -1)
 			c.balances.add(payer, ratOf(c.fee), -1)
 			c.balances.add(payee, eur, 1)
@@ -298,9 +311,10 @@ func (l *life) sendGroup() {
 	var writes []checkedWrite
 	var statements []string
 	for range 2 + l.draw.IntN(5) {
-		w := l.walletWrite(p)
+		w := l.walletWrite(p, p.grants != nil && l.oneIn(2))
 		if l.clearing != nil && !l.oneIn(3) {
-			if w = l.payment(p.org); l.oneIn(3) && l.readable(l.def("turnover")) {
+			if w = l.payment(p.org); l.oneIn(3) && l.readable(l.def("turnover")) &&
+				slices.Contains(l.clearing.members, p.org) {
 				w = l.viewWrite(p)
 			}
 		}

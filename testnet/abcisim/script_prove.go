@@ -45,13 +45,20 @@ func (s *signer) sign(snap *app.Snapshot) comet.SignedHeader {
 
 // signAt is sign with a given time, in Unix seconds.
 func (s *signer) signAt(snap *app.Snapshot, seconds int64) comet.SignedHeader {
+	return s.signHeader(s.header(snap, seconds))
+}
+
+func (s *signer) header(snap *app.Snapshot, seconds int64) comet.Header {
 	set, hash := s.set.Hash(), snap.AppHash()
-	h := comet.Header{
+	return comet.Header{
 		VersionBlock: comet.BlockProtocol, ChainID: s.chain, Height: snap.Height() + 1,
 		VersionApp:     uint64(snap.Rules().Version()),
 		Time:           comet.Time{Seconds: seconds},
 		ValidatorsHash: set[:], NextValidatorsHash: set[:], AppHash: hash[:],
 	}
+}
+
+func (s *signer) signHeader(h comet.Header) comet.SignedHeader {
 	sum := h.Hash()
 	c := comet.Commit{
 		Height:  h.Height,

@@ -98,6 +98,7 @@ type node struct {
 	rules uint64
 	// updates are the changes of validators that the last block gave.
 	updates []abci.ValidatorUpdate
+	results []*abci.ExecTxResult // of the last block
 	// work is what transactions and views were charged in the last block. It reaches the app hash
 	// only at a limit.
 	work [2]uint64
@@ -130,6 +131,7 @@ type decided struct {
 	txs     [][]byte
 	appHash []byte
 	codes   []uint32
+	results []*abci.ExecTxResult
 	votes   abci.CommitInfo
 	faults  []abci.Misbehavior
 	updates []abci.ValidatorUpdate
@@ -349,7 +351,7 @@ func (s *sim) execute(txs [][]byte) error {
 			return fmt.Errorf("node %d: %w", i, err)
 		}
 		if i == 0 {
-			b.appHash, b.codes, b.updates, b.rules = hash, codes, n.updates, n.rules
+			b.appHash, b.codes, b.results, b.updates, b.rules = hash, codes, n.results, n.updates, n.rules
 		} else if err := b.same(n, hash, codes); err != nil {
 			return fmt.Errorf("node %d: %w", i, err)
 		} else if want := s.nodes[0].work; n.work != want {
@@ -401,7 +403,7 @@ func (n *node) execute(height int64, b decided) (appHash []byte, codes []uint32,
 	for _, t := range r.TxResults {
 		codes = append(codes, t.Code)
 	}
-	n.updates = r.ValidatorUpdates
+	n.updates, n.results = r.ValidatorUpdates, r.TxResults
 	if p := r.ConsensusParamUpdates; p != nil {
 		n.rules = p.Version.App
 	}
@@ -439,6 +441,11 @@ func (b *decided) same(n *node, hash []byte, codes []uint32) error {
 	for i, c := range codes {
 		if c != b.codes[i] {
 			return fmt.Errorf("transaction %d has code %d, the others have %d", i, c, b.codes[i])
+		}
+	}
+	for i, r := range b.results {
+		if data := n.results[i].Data; !bytes.Equal(data, r.Data) {
+			return fmt.Errorf("transaction %d has the result %x, the others have %x", i, data, r.Data)
 		}
 	}
 	if n.rules != b.rules {
