@@ -13,13 +13,24 @@ import (
 	"weir/internal/canon"
 )
 
-var seeds = flag.Int("private.seeds", 4, "number of seeds of TestSimulation")
+var (
+	firstSeed = flag.Uint64("private.seed", 0, "the first seed of TestSimulation")
+	seeds     = flag.Uint64("private.seeds", 1, "its number of seeds")
+)
+
+// simulationKinds are the events that the default seeds must contain.
+var simulationKinds = []string{
+	"usage", "erasures", "changed tariffs", "replacements", "rebuilds", "closings", "proofs",
+	"statements", "adjustments in statements", "crashes", "lost disks",
+}
 
 // simulation runs a database whose member gamma is dishonest. Nodes crash, lose their disks and
 // fall behind, beta replaces its key, delta joins, gamma is removed, and the stream is shortened.
 type simulation struct {
 	*world
+	billing
 	r      *rand.Rand
+	counts map[string]int
 	honest []*peer
 	gamma  *peer
 	away   map[*peer]int // steps for which a node is cut off
@@ -28,37 +39,48 @@ type simulation struct {
 }
 
 // TestSimulation checks that all nodes compute the same hashes, that every write is applied exactly
-// once, and that only the dishonest member is named.
+// once, that only the dishonest member is named, and that the bills equal a model. See doc.go.
 func TestSimulation(t *testing.T) {
-	for seed := range *seeds {
+	counts := map[string]int{}
+	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			s := &simulation{
 				world: newDatabase(t, "MEMBERS 'alpha, beta, gamma'", "alpha", "beta", "gamma"),
-				r:     rand.New(rand.NewPCG(uint64(seed), 0)), away: map[*peer]int{},
+				r:     rand.New(rand.NewPCG(seed, 0)), counts: counts, away: map[*peer]int{},
 				writes: map[[32]byte]int64{},
 			}
-			s.begin()
-			s.steps(40)
-			s.newSecret("beta")
-			s.steps(30)
-			for _, org := range allOrgs {
-				s.must(org, "ALTER DATABASE db MEMBERS 'alpha, beta, gamma, delta'")
-			}
-			s.falseHandover()
-			s.honest = append(s.honest, s.peer("delta"))
-			s.steps(40)
-			s.check(true)
-			for _, org := range []string{"alpha", "beta", "delta"} {
-				s.must(org, "ALTER DATABASE db MEMBERS 'alpha, beta, delta'")
-			}
-			s.gamma = nil
-			s.steps(20)
-			s.check(false)
-			s.shorten()
-			s.steps(30)
-			s.check(false)
+			s.run()
 		})
 	}
+	t.Log(counts)
+	for _, kind := range simulationKinds {
+		if counts[kind] == 0 && *firstSeed == 0 {
+			t.Errorf("no seed has %s", kind)
+		}
+	}
+}
+
+func (s *simulation) run() {
+	s.begin()
+	s.steps(40)
+	s.newSecret("beta")
+	s.steps(30)
+	for _, org := range allOrgs {
+		s.must(org, "ALTER DATABASE db MEMBERS 'alpha, beta, gamma, delta'")
+	}
+	s.falseHandover()
+	s.honest = append(s.honest, s.peer("delta"))
+	s.steps(40)
+	s.check(true)
+	for _, org := range []string{"alpha", "beta", "delta"} {
+		s.must(org, "ALTER DATABASE db MEMBERS 'alpha, beta, delta'")
+	}
+	s.gamma = nil
+	s.steps(20)
+	s.check(false)
+	s.shorten()
+	s.steps(30)
+	s.check(false)
 }
 
 func (s *simulation) begin() {
@@ -70,6 +92,7 @@ func (s *simulation) begin() {
 	beta.must("CALL vote(1, true)", alpha, s.gamma)
 	alpha.must("CREATE TABLE alpha.t (n bigint)", beta, s.gamma)
 	alpha.must("GRANT INSERT ON alpha.t TO PUBLIC", beta, s.gamma)
+	s.install(alpha, beta, s.gamma)
 }
 
 func (s *simulation) shorten() {
@@ -95,6 +118,9 @@ func (s *simulation) steps(n int) {
 			}
 			s.misbehave()
 		}
+		if s.r.IntN(12) == 0 {
+			s.now = s.now.Add(time.Duration(s.r.IntN(30)) * time.Hour)
+		}
 		s.block(time.Duration(s.r.IntN(300)) * time.Millisecond)
 	}
 }
@@ -105,11 +131,13 @@ func (s *simulation) act(p *peer) {
 	}
 	switch s.r.IntN(25) {
 	case 0, 1:
+		s.counts["crashes"]++
 		p.crash(s.r)
 	case 2:
 		s.away[p] = s.r.IntN(15)
 	case 3:
 		if s.r.IntN(3) == 0 {
+			s.counts["lost disks"]++
 			*p = *s.peer(p.org)
 			p.start() // for the new disk, with callbacks that refer to p
 		}
@@ -120,6 +148,7 @@ func (s *simulation) act(p *peer) {
 		s.t.Fatal(err)
 	}
 	if at, _ := p.Position(); at.Members[p.org].Mirrored && at.Unsigned(p.org) < at.Newest {
+		s.operate(p)
 		for range s.r.IntN(4) {
 			n := int64(len(s.writes))
 			raw := p.statement(p.org, p.org, fmt.Sprintf("INSERT INTO alpha.t VALUES (%d)", n))
@@ -192,14 +221,21 @@ func (s *simulation) misbehave() {
 	}
 }
 
+// tick asks for a block after some time, and lets the honest nodes execute and sign it.
+func (s *simulation) tick(after time.Duration) {
+	s.append(entry{kind: kindTick, org: "alpha"})
+	s.now = s.now.Add(after)
+	s.settle(s.honest...)
+}
+
 func (s *simulation) check(named bool) {
 	for waiting := true; waiting; {
-		s.append(entry{kind: kindTick, org: "alpha"})
-		s.now = s.now.Add(10 * time.Second)
-		s.settle(s.honest...)
+		s.tick(10 * time.Second)
 		at, _ := s.honest[0].Position()
 		waiting = at.Waiting()
 	}
+	s.awaitBilling()
+	s.checkProofs()
 	first, _ := s.honest[0].Position()
 	for _, p := range s.honest {
 		counts := p.count("t")

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -43,6 +44,8 @@ type world struct {
 	secrets map[string][]*Secret
 	// hashes has the app hash of each block of db that any node has executed.
 	hashes map[int64][32]byte
+	// executed, if set, is called when the first node has executed a block of db.
+	executed func(*app.Snapshot, *app.Committed)
 }
 
 func keyOf(name string) ed25519.PrivateKey {
@@ -128,6 +131,9 @@ func (w *world) sign(
 	if op.GetStatement() != nil {
 		h.Quota = 100_000
 	}
+	if strings.HasPrefix(op.GetStatement().GetSql(), "CALL") { // it may run a script
+		h.Quota = 500_000
+	}
 	return must(tx.Sign(keyOf(key), d, h, payload))
 }
 
@@ -199,6 +205,7 @@ func (p *peer) domain() tx.Domain {
 func (p *peer) start() {
 	a := must(app.New(app.Config{
 		Domain: p.domain(), Derived: true, Store: p.kv, OnCommit: p.committed,
+		Wants: func([32]byte) bool { return true },
 	}))
 	known := map[*Secret]*Identity{}
 	p.outbox, p.Follower = outbox{}, must(NewFollower(p.w.db(), a, p.kv,
@@ -216,13 +223,16 @@ func (p *peer) start() {
 }
 
 func (p *peer) committed(c *app.Committed) {
-	if hash, seen := p.w.hashes[c.Height]; seen && hash != c.AppHash {
+	hash, seen := p.w.hashes[c.Height]
+	if seen && hash != c.AppHash {
 		p.w.t.Fatalf("%s diverges in block %d", p.org, c.Height)
 	}
 	if len(c.Panics) > 0 {
 		p.w.t.Fatalf("block %d: %+v", c.Height, c.Panics)
 	}
-	p.w.hashes[c.Height] = c.AppHash
+	if p.w.hashes[c.Height] = c.AppHash; !seen && p.w.executed != nil {
+		p.w.executed(p.app.Snapshot(), c)
+	}
 	for _, r := range c.Txs {
 		if state, seen := p.results[r.Hash]; !seen || state != "" {
 			p.results[r.Hash] = cmp.Or(r.Rejected, &tx.Reject{}).SQLState
