@@ -46,7 +46,6 @@ var knownDifferences = []known{
 	{name: "Flink keeps replaced rows in a top-1 by a value", without: withTwoRanks},
 	{name: "Flink withholds the matches after one that is unfinished", without: withDeadline},
 	{name: "Flink does not wait in a window join over inner windows", without: withoutEagerJoin},
-	{name: "late rows extend a session backwards only within its reach", without: withoutReach},
 	{name: "Weir refuses to close by a stream and a view that lags", without: withoutLayers},
 	{name: "Weir refuses to close results after their sessions", without: withoutClosingSessions},
 	{name: "a view, or a union with one, does not keep the arrival order", without: withoutLostOrder},
@@ -197,20 +196,6 @@ func withoutEagerJoin(d *Difference) *Program {
 		return nil
 	}
 	return &p
-}
-
-// withoutReach applies to sessions that close, if a row is late by more than their gap.
-func withoutReach(d *Difference) *Program {
-	p := *d.Program
-	gap, marks := p.last().gap, p.watermarks()
-	for i := 1; i < len(p.steps) && p.closing && gap > 0; i++ {
-		s := p.steps[i]
-		beyond := func(r row) bool { return r.ts.Add(gap).Before(marks[i-1][s.table]) }
-		if slices.ContainsFunc(s.rows, beyond) {
-			return p.updating()
-		}
-	}
-	return nil
 }
 
 // withoutLayers applies if Weir refuses a view over the sessions of another view and a stream.
