@@ -86,6 +86,89 @@ var lifeBugs = []struct {
 		"app/execute/handover.go", "		case !held[def.ID] && st.Reason == sysunits.ReasonHandover:",
 		`case !held[def.ID] && st.Reason == sysunits.ReasonHandover && planted != "endless-handover":`,
 	}, `does not settle`},
+	{"stale-privileges", edit{
+		"app/writeset/rights_cache.go", "c.catalog != s.X.Catalog || c.changes != n {",
+		`c.permits == nil || planted != "stale-privileges" &&
+			(c.catalog != s.X.Catalog || c.changes != n) {`,
+	}, `want one of \["42501"\]`},
+	{"stale-registers", edit{
+		"app/writeset/program.go", "	s.Loaded = Loaded{p, registers}\n",
+		`if first, ok := s.PaidPlan(p).([]value.Datum); ok {
+			registers = first
+		} else if planted == "stale-registers" {
+			s.KeepPlan(p, append([]value.Datum{}, registers...))
+		}
+		s.Loaded = Loaded{p, registers}
+		`,
+	}, `differs from the model|want one of \["(23514|P0001|)"\]`},
+	{"job-overwrites", edit{
+		"app/dml/job_staged.go", "				return writtenMeanwhile(def)\n",
+		`if planted != "job-overwrites" { return writtenMeanwhile(def) }
+		`,
+	}, `(_wallet|_gap) \(.*\) differs from the model`},
+	{"skipped-run", edit{
+		"app/members/script_schedule.go", "	n := sc.Runs + 1\n",
+		`n := sc.Runs + 1
+		if planted == "skipped-run" { n++ }
+		`,
+	}, `the next run of proposal`},
+	{"rare-attempts", edit{
+		"app/members/script_schedule.go", "		next.TryAt, code = s.Now+pause,",
+		`if planted == "rare-attempts" { pause = days(1) }
+		next.TryAt, code = s.Now+pause,`,
+	}, `is not tried in time`},
+	{"endless-script", edit{
+		"app/members/script_votes.go", "	case running && c.toEnd <= 0:",
+		`case running && c.toEnd <= 0 && planted != "endless-script":`,
+	}, `is approved after the votes`},
+	{"no-settlement", edit{
+		"app/execute/script_closing.go", "	if slices.Contains(r.closed, c.View) {",
+		`if slices.Contains(r.closed, c.View) || planted == "no-settlement" {`,
+	}, `bills_(adjustments|settled) .*differs from the model`},
+	{"short-answer", edit{
+		"app/execute/attest.go", "	b.describe(d, q)\n",
+		`if b.describe(d, q); planted == "short-answer" { rows = rows[min(1, len(rows)):] }
+		`,
+	}, `the attested answer to .* differs`},
+	{"unequal-salts", edit{
+		"app/execute/attest.go", "	if a.Digest = attestation.Digest(",
+		`if planted == "unequal-salts" { copy(a.Salt[:], fmt.Sprintf("%p", b.x)) }
+		if a.Digest = attestation.Digest(`,
+	}, `has the result \w+, the others have`},
+	{"adjustments-of-the-period", edit{
+		"client/statement/request.go", "	queries := [parts]string{",
+		`if planted == "adjustments-of-the-period" { adjustments = from("_settled", r.Column) }
+		queries := [parts]string{`,
+	}, `the statement of .* differs`},
+	{"unrecorded-formula", edit{
+		"app/execute/script_closing.go", "	now := sqlquote.Literal(",
+		`if planted == "unrecorded-formula" { found.Objects = found.Objects[:1] }
+		now := sqlquote.Literal(`,
+	}, `lacks the formula`},
+	{"public-after-upgrade", edit{
+		"app/execute/upgrade.go", "		b.closePublicObjects()\n",
+		`if planted != "public-after-upgrade" { b.closePublicObjects() }
+		`,
+	}, `\(success\), want one of \["42501"\]`},
+	{"erased-rows-stay", edit{
+		"app/ddl/erase_views.go", "	if d.s.X.Rules.Has(legacy.ViewsKeepErasedRows) {",
+		`if d.s.X.Rules.Has(legacy.ViewsKeepErasedRows) || planted == "erased-rows-stay" {`,
+	}, ""},
+	{"first-members", edit{
+		"node/evidence/database.go", "	return d.Network.certify(",
+		`if planted == "first-members" { epoch = 1 }
+		return d.Network.certify(`,
+	}, ""},
+}
+
+// databaseSymptoms has those of lifeBugs that TestSimulation in node/private must find. It alone
+// has to find those without a symptom of their own.
+var databaseSymptoms = map[string]string{
+	"skipped-run":               `has closed|is still open|and the model`,
+	"no-settlement":             `bills_(adjustments|settled) in block`,
+	"adjustments-of-the-period": `the adjustments of`,
+	"erased-rows-stay":          `in block \d+ has .* and the model`,
+	"first-members":             `does not prove who signed`,
 }
 
 func lifeEdits() (edits []edit) {
@@ -103,7 +186,12 @@ func TestLifeFindsPlantedBugs(t *testing.T) {
 	}
 	b := newBuild(t, lifeEdits())
 	for _, bug := range lifeBugs {
-		b.expect(t, bug.name, bug.symptom, "testnet/abcisim",
-			"-test.run=TestLife$", "-seed=1", "-lives=20")
+		if bug.symptom != "" {
+			b.expect(t, bug.name, bug.symptom, "testnet/abcisim",
+				"-test.run=TestLife$", "-seed=1", "-lives=20")
+		}
+		if symptom := databaseSymptoms[bug.name]; symptom != "" {
+			b.expect(t, bug.name, symptom, "node/private", "-test.run=TestSimulation")
+		}
 	}
 }
