@@ -19,6 +19,7 @@ type lifeModel struct {
 	present   []string // the organisations that can sign; the first is always alpha
 	absent    []string // since a recovery
 	returning string   // one of those, during the vote on its return
+	returned  []string // these have no node
 	providers []*provider
 	formulas  map[string]*formulas // of the views that get replaced, by name
 	shared    sums                 // like daily, for two streams; nil if version 3 began the life

@@ -68,6 +68,9 @@ func (l *life) noteUpgrade() {
 
 func (l *life) announceSupport() {
 	for _, org := range l.present {
+		if slices.Contains(l.returned, org) {
+			continue
+		}
 		l.actor = &actor{role: org, key: GatewayKey(org)}
 		text := fmt.Sprintf("CALL supports(%d)", protocol.Newest)
 		l.submit(l.SignSQL(text), text, func(r tx.Result) { l.expect(r.Rejected, "") })
@@ -143,6 +146,7 @@ func (l *life) readmit() bool {
 	l.returning = org
 	l.decide(fmt.Sprintf("CREATE ROLE %s ADMIN '%x'", org, publicKey(OrgKey(org))))
 	l.counts["returns"]++
+	l.returned = append(l.returned, org)
 	l.present, l.absent, l.returning = append(l.present, org), l.absent[1:], ""
 	for _, p := range l.proposals {
 		if p.yes[org] {

@@ -125,7 +125,7 @@ func (l *life) planView(name, text string, next factor, kind string) {
 		if kind != "" {
 			l.counts[kind]++
 		}
-		after := l.Snapshot().Catalog.Upcoming(before.ID).Relation
+		after := l.Snapshot().Catalog.Upcoming(l.def(name).ID).Relation // it may have been dropped
 		if after.Reshapes(before) {
 			l.counts["reshaped views"]++
 		}

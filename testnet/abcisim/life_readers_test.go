@@ -32,6 +32,9 @@ func (l *life) followFeeds() {
 			&follower{def: def, cat: cat, scan: scan, rows: map[string]int{}, height: l.Height()})
 	}
 	l.feeds = slices.DeleteFunc(l.feeds, func(r *follower) bool {
+		if cat.ByID(r.def.ID) == nil { // a plan has dropped it, and created it again
+			return true
+		}
 		return l.readable(r.def) && (!r.begun || l.oneIn(3)) && (!l.follow(r) || l.oneIn(12))
 	})
 }
