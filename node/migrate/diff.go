@@ -218,7 +218,7 @@ func (d *differ) compareQueries(have, want *object) (replaces bool) {
 	}
 	from := d.folder.from[want.id]
 	if from == "" && have.relation.Options.Get(catalog.OptionCutover) != "" {
-		c.loses = "the earlier formulas of " + want.name + ", so that all periods get the new one"
+		c.loses = losesFormulas(want)
 	}
 	c.sql = defineView(want, "CREATE OR REPLACE", reset, from)
 	if want.kind == kindMaterializedView {
@@ -226,6 +226,10 @@ func (d *differ) compareQueries(have, want *object) (replaces bool) {
 	}
 	d.add(c)
 	return true
+}
+
+func losesFormulas(view *object) string {
+	return "the earlier formulas of " + view.name + ", so that all periods get the new one"
 }
 
 func (d *differ) inputRetyped(have, want *object) bool {

@@ -2,6 +2,7 @@ package migrate
 
 import (
 	"slices"
+	"strings"
 
 	"weir/app"
 	"weir/app/auth"
@@ -115,10 +116,12 @@ func (p *planner) withLosses(c change) change {
 	case o.isView() && c.defines && hidesMore(was, o):
 		loses = losesPrivacy(o)
 	}
-	if c.loses != "" && loses != "" {
-		loses = ", and " + loses
+	all := []string{c.loses, loses}
+	if o.isView() && c.sql == removal(o).sql && p.desired.byKey[o.key()] != nil &&
+		o.relation.Options.Get(catalog.OptionCutover) != "" {
+		all = append(all, losesFormulas(o))
 	}
-	c.loses += loses
+	c.loses = strings.Join(slices.DeleteFunc(all, func(s string) bool { return s == "" }), ", and ")
 	return c
 }
 

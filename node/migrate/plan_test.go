@@ -161,6 +161,26 @@ func TestNewFormulaCanLeaveEarlierPeriods(t *testing.T) {
 	}
 }
 
+// A view that is dropped and created again has its new formula in all periods.
+func TestPlanKeepsEarlierPeriodsOrSaysSo(t *testing.T) {
+	n := start(t)
+	app := func(kwh, clause, list string) api.Application {
+		return application("CREATE TABLE t (month date, kwh " + kwh + "); CREATE MATERIALIZED VIEW v " +
+			clause + " AS SELECT month, " + list + " FROM t GROUP BY 1")
+	}
+	const clause = "FROM WINDOW month = '2026-02-01'"
+	n.apply(app("int", "", "2 * sum(kwh) AS eur, count(*) AS n"))
+	_, err := n.client.Plan(t.Context(), app("int", clause, "3 * sum(kwh) AS eur"))
+	refused(t, err, "42P16", "FROM WINDOW")
+
+	const list = "3 * sum(kwh) AS eur, count(*) AS n"
+	n.apply(app("int", clause, list))
+	if s := n.plan(app("bigint", "", list)).Statements; !strings.HasPrefix(s[0].SQL, "DROP") ||
+		!strings.Contains(s[0].Loses, "earlier formulas") {
+		t.Errorf("%+v", s)
+	}
+}
+
 func TestFolderCarriesItsWebAssembly(t *testing.T) {
 	enable := func(g *auth.Genesis) { g.Parameters.Wasm = 1 }
 	first, second := start(t, enable), start(t, enable)

@@ -417,7 +417,8 @@ func (p *planner) freeName(function *object) bool {
 }
 
 // obstacles returns the views that must be created anew for a change, each before its inputs. It
-// returns none if one of them is not the folder's.
+// returns none if one of them is not the folder's, or has FROM WINDOW or FROM HEIGHT there, which a
+// new view would ignore.
 func (p *planner) obstacles(o *object, c change) (views []*object) {
 	cat, inTheWay := p.now.cat, map[uint32]bool{}
 	all, _ := cat.InOrder()
@@ -440,10 +441,14 @@ func (p *planner) obstacles(o *object, c change) (views []*object) {
 			slices.ContainsFunc(reads, func(id uint32) bool { return inTheWay[id] }); !inTheWay[r.ID] {
 			continue
 		}
-		if p.current.byID(r.ID) == nil {
+		view := p.current.byID(r.ID)
+		if view == nil {
 			return nil
 		}
-		views = append(views, p.current.byID(r.ID))
+		if want := p.desired.byKey[view.key()]; want != nil && p.folder.from[want.id] != "" {
+			return nil
+		}
+		views = append(views, view)
 	}
 	slices.Reverse(views)
 	return views
