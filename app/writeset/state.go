@@ -146,7 +146,7 @@ type TxState struct {
 	// Scheduled is set if Began is the agreed time of a recurring script, which no signer has chosen.
 	Scheduled bool
 	// Irrevocable is set for a closing, a scheduled script and an attested answer, whose results
-	// others rely on, and nobody looks at first.
+	// nobody reviews before others rely on them.
 	Irrevocable bool
 	// Clock returns the current statement's value of clock_timestamp(). If it is nil, that is Now.
 	Clock func() int64
