@@ -42,8 +42,8 @@ func TestClosingViewOfVersion4(t *testing.T) {
 	x.SignAs("alpha")
 	expectText(t, x.Query("SELECT array_agg(eur ORDER BY month) FROM j.bills_closed"), "{10,20}")
 	contains(t, x.Exec(script("CALL close_period('bills', '4')"), false), "55000")
-	x.MustExec("CALL propose($$CALL repeat_every('1 year'); CALL close_period('bills', '5', true)$$, " +
-		"'j', now() + interval '1 hour')")
+	x.MustExec("CALL propose($$CALL repeat_every('1 year'); " +
+		"CALL close_period('bills', '5', true)$$, 'j', now() + interval '1 hour')")
 	x.Command("blocks wait=4000", "")
 	expectText(t, x.Query("SELECT array_agg(month ORDER BY month) FROM j.bills_periods"), "{1,2,5}")
 

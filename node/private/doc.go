@@ -15,7 +15,7 @@
 //
 // # Simulation
 //
-//	go test ./node/private -run TestSimulation -v -timeout 0 -private.seed 100 -private.seeds 300
+//	go test ./node/private -run TestSimulation -v -timeout 0 -private.seed 100 -private.seeds 400
 //
 // TestSimulation runs a database in which one member is dishonest. Nodes crash, lose their disks
 // and fall behind, a key is replaced, members join and leave, and a snapshot replaces the stream.
