@@ -59,7 +59,7 @@
 //
 // # Life of an application
 //
-//	go test ./testnet/abcisim -run 'TestLife$' -v -timeout 0 -seed 400 -lives 100
+//	go test ./testnet/abcisim -run 'TestLife$' -v -timeout 0 -seed 400 -lives 230
 //
 // Four organisations run a billing application for about three months of block time, on three nodes
 // without consensus. They write, correct and erase rows, change the schema, suspend and replace
