@@ -132,8 +132,11 @@ func (f *Formula) write(b *bytes.Buffer) {
 	if len(f.Approvers) > 0 {
 		control += ", and was approved by " + text(strings.Join(f.Approvers, ", "))
 	}
-	fmt.Fprintf(b, "<section>\n<h3>%s %s.%s</h3>\n<p>%s.\n<pre>\n", text(f.Kind), text(f.Schema),
-		text(f.Name), control)
+	name := f.Name
+	if f.Schema != "" { // an object without a history has none
+		name = f.Schema + "." + name
+	}
+	fmt.Fprintf(b, "<section>\n<h3>%s %s</h3>\n<p>%s.\n<pre>\n", text(f.Kind), text(name), control)
 	for line := range strings.Lines(f.Definition) {
 		b.WriteString(text(strings.TrimRight(line, "\r\n")) + "\n")
 	}

@@ -92,10 +92,12 @@ var VolatileNames = []string{
 
 const currentSchema = "current_schema"
 
-// homeSchema binds current_schema in a routine. One that only computes would keep the value.
+// homeSchema binds current_schema in a routine. One that only computes would keep the value, and a
+// standard body has the search path of its creator.
 func (b *binder) homeSchema(at int) (_ scalar, ok bool) {
 	if !b.rules.Supports(feature.CatalogsInRoutines) || !b.seesVariables() || b.function != nil ||
-		b.routine.references != nil || len(b.applying) > 0 || b.userDefined(currentSchema) {
+		b.routine.references != nil || len(b.applying) > 0 || b.userDefined(currentSchema) ||
+		b.routine.isAtomic() {
 		return scalar{}, false
 	}
 	s := scalar{expr: expr.Const{T: textType}, at: at}
@@ -103,6 +105,12 @@ func (b *binder) homeSchema(at int) (_ scalar, ok bool) {
 		s.expr = stringConst(b.catalog.SchemaName(id))
 	}
 	return s, true
+}
+
+// isAtomic reports whether the fragment belongs to a RETURN or BEGIN ATOMIC body.
+func (fr *frame) isAtomic() bool {
+	f := fr.unit.Function
+	return f != nil && f.IsRoutine() && f.Routine().Atomic
 }
 
 // explainMissingColumn replaces the error for an unknown column in a statement that reads a system
