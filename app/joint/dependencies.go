@@ -73,8 +73,14 @@ func (c Context) ChangesInput(was, now catalog.Object) bool {
 		!c.Collective(was.Owner())
 }
 
-// Save stores the dependencies of a new proposal.
-func (c Context) Save(proposal int64, list Dependencies) {
+// Save stores the dependencies of a new proposal. Its trial must have been undone, since a script
+// can change the groups of the owners.
+func (c Context) Save(cat *catalog.Catalog, proposal int64, list Dependencies) {
+	for i, d := range list {
+		if !list.Legacy() && d.Digest != (catalog.Digest{}) {
+			list[i].Digest = c.withGroups(cat.Upcoming(d.ID), d.Digest)
+		}
+	}
 	b, err := binary.Append(nil, binary.BigEndian, list)
 	invariant.Check(err == nil, "dependencies cannot be encoded: %v", err)
 	if len(b) > 0 {

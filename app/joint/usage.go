@@ -50,7 +50,6 @@ func (c Context) Record(cat *catalog.Catalog, u Usage) Dependencies {
 			!(u.Timed && c.sharedView(o)) {
 			d.Storage = r.StorageID()
 		}
-		d.Digest = c.withGroups(o, d.Digest)
 		out = append(out, d)
 	}
 	return out

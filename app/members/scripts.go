@@ -148,7 +148,7 @@ func (s *State) proposeScript(who auth.Member, statements, role, at value.Datum)
 	if rej != nil {
 		return rej
 	}
-	s.Joint().Save(sc.ID, dependencies)
+	s.Joint().Save(s.Catalog, sc.ID, dependencies)
 	s.saveReaders(sc)
 	if !slices.Contains(sc.Parties, sc.Role) {
 		s.Auth.Set(auth.SubjectKey(sc.ID), append([]byte{subjectNewcomer}, sc.Role...))
