@@ -20,6 +20,7 @@ type movingApp struct {
 	chainApp
 	key    []byte
 	height int64
+	times  []time.Time // of the blocks from height 1 on
 	keep   int64
 	node   atomic.Pointer[Node]
 	pause  chan func() // run before the next block is executed
@@ -50,7 +51,7 @@ func (a *movingApp) FinalizeBlock(c context.Context, r *abci.RequestFinalizeBloc
 		wait()
 	default:
 	}
-	a.height = r.Height
+	a.height, a.times = r.Height, append(a.times, r.Time)
 	res, err := a.chainApp.FinalizeBlock(c, r)
 	if r.Height == 3 || r.Height == 7 {
 		res.ValidatorUpdates = []abci.ValidatorUpdate{{
@@ -114,7 +115,7 @@ func TestRetain(t *testing.T) {
 		waitHeight(t, n, height)
 	}
 	app.betweenBlocks(t, func() {
-		checkWindow(t, n, evidenceBlocks, evidenceAge)
+		checkWindow(t, n, app.times, evidenceBlocks, evidenceAge)
 		checkTransitions(t, n)
 	})
 	if err := n.Stop(); err != nil {
@@ -140,7 +141,9 @@ func TestRetain(t *testing.T) {
 
 // checkWindow makes sure that blocks go with what the application needs, and that headers, commits
 // and validators stay as long as evidence may name them, and no longer.
-func checkWindow(t *testing.T, n *Node, evidenceBlocks int64, evidenceAge time.Duration) {
+func checkWindow(
+	t *testing.T, n *Node, times []time.Time, evidenceBlocks int64, evidenceAge time.Duration,
+) {
 	t.Helper()
 	b := n.node.BlockStore()
 	if blocks := b.Height() - b.Base(); blocks > 8 {
@@ -150,12 +153,11 @@ func checkWindow(t *testing.T, n *Node, evidenceBlocks int64, evidenceAge time.D
 	for b.LoadBlockMeta(low-1) != nil {
 		low--
 	}
-	from, tip := b.LoadBlockMeta(low), b.LoadBlockMeta(b.Height())
 	if headers := b.Height() - low; headers < evidenceBlocks {
 		t.Errorf("%d headers are left, evidence may name %d", headers, evidenceBlocks)
 	}
-	if age := tip.Header.Time.Sub(from.Header.Time); age < evidenceAge {
-		t.Errorf("headers of %v are left, evidence may name %v", age, evidenceAge)
+	if age := times[len(times)-1].Sub(times[low-2]); age <= evidenceAge {
+		t.Errorf("a header of %v ago is gone, evidence may name %v", age, evidenceAge)
 	}
 	for h := low; h <= b.Height(); h++ {
 		lb, err := n.LightBlock(h)
