@@ -91,6 +91,13 @@ func (f *Subscription) Run(ctx context.Context, changed func(flag string) bool) 
 		return cli.Usage(err)
 	}
 	defer c.Close()
+	return f.follow(ctx, c, feed, out)
+}
+
+// follow writes the changes as a node reports them, without proofs.
+func (f *Subscription) follow(
+	ctx context.Context, c *client.Client, feed changes.Feed, out *sink,
+) error {
 	if s := out.state; s != nil && s.Database != "" {
 		if s.Genesis == nil {
 			st, err := c.Status(ctx)
