@@ -109,6 +109,7 @@ func TestLibrary(t *testing.T) {
 }
 
 func TestRefusesTheSameMutantsAsGo(t *testing.T) {
+	longtest.Require(t, "verifies many altered proofs")
 	t.Parallel()
 	liar.CheckMutants(t, command("", "java", "-cp", built(t), "testdata/Verdicts.java"), true)
 }

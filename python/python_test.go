@@ -102,7 +102,7 @@ func liarClient(python, binary string) *exec.Cmd {
 func pytest(t *testing.T, python, binary string, args ...string) {
 	t.Helper()
 	args = append([]string{"-m", "pytest", "-q", "-rs"}, args...)
-	if !longtest.Enabled() {
+	if !longtest.Runs(t) {
 		args = append(args, "-m", "not long")
 	}
 	cmd := exec.CommandContext(t.Context(), python, args...)

@@ -62,6 +62,7 @@ func TestChaos(t *testing.T) {
 }
 
 func TestCorruptResumes(t *testing.T) {
+	longtest.Require(t, "restarts a validator with damaged files")
 	cmd := isolated(t, `"$0" testnet corrupt --cases 3 >/dev/null &&
 		exec "$0" testnet corrupt --cases 6 --output json`)
 	out, err := cmd.Output()

@@ -11,10 +11,13 @@ import (
 // Enabled reports whether WEIR_LONG_TESTS is 1. Only then may a test assert an upper bound on time.
 func Enabled() bool { return os.Getenv("WEIR_LONG_TESTS") == "1" }
 
+// Runs reports whether t may do long work: long tests are enabled, and it has its turn.
+func Runs(t testing.TB) bool { return Enabled() && hasTurn(t) }
+
 // Require skips the test unless long tests are enabled. why explains what makes it long.
 func Require(t testing.TB, why string) {
 	t.Helper()
-	if _, benchmark := t.(*testing.B); !benchmark && (!Enabled() || !hasTurn(t)) {
+	if _, benchmark := t.(*testing.B); !benchmark && !Runs(t) {
 		t.Skipf("%s: run scripts/test-long, or set WEIR_LONG_TESTS=1 without WEIR_TEST_TURN", why)
 	}
 }

@@ -167,6 +167,7 @@ func agree(t *testing.T, net *churnNetwork) {
 // TestOneOfFour checks that a network of four validators continues with one down, and halts with
 // two down until one returns. It checks this for the initial validators and after a key rotation.
 func TestOneOfFour(t *testing.T) {
+	longtest.Require(t, "replaces a validator of a running network")
 	net := startTestNetwork(t, 4)
 	must(t, net.Decide(t.Context(), fmt.Sprint("ALTER SYSTEM SET epoch_ms = ", noEpoch)))
 	for round, table := range []string{"founders", "elected"} {

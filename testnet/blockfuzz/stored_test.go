@@ -9,6 +9,7 @@ import (
 	"weir/app"
 	"weir/app/auth"
 	"weir/app/replicated"
+	"weir/internal/longtest"
 	"weir/ledger/tree"
 	"weir/stream/batch"
 	"weir/stream/engine"
@@ -28,6 +29,7 @@ func newStored(t *testing.T, dir string, rows, scale int) *Stored {
 // does not depend on the machine: that a block reads no more than its work allows, and that it has
 // the same results with everything in memory.
 func TestScatteredKindsPayForTheirReads(t *testing.T) {
+	longtest.Require(t, "builds a store on disk")
 	s := newStored(t, "", 20_000, 2)
 	for _, k := range scattered {
 		p := Program{{k.name, table, other, 300, 4, 2, 1, NewBlock}}
