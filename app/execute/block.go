@@ -83,7 +83,7 @@ type blockState struct {
 	inputRows   map[uint32]uint64 // see InputRows
 	panics      []tx.Panic
 	scheduled   []tx.OpResult // see tx.Committed.Scheduled
-	cachedEdges catalogEdges // see edges
+	cachedEdges catalogEdges  // see edges
 	writeCounts map[uint32]tx.WriteCounts
 }
 

@@ -90,7 +90,7 @@ func calendarQueries() (queries []string) {
 	for _, cond := range []string{
 		"ts >= date_trunc('month', now())",
 		"ts > date_trunc('week', now())",
-		"ts <= date_trunc('hour', now()) - INTERVAL '1 day'",
+		"ts <= date_trunc('hour', now()) - INTERVAL '24 hours'",
 		"date_trunc('month', ts) = date_trunc('month', now())",
 		"ts = date_trunc('month', now())",
 		"ts >= date_trunc('month', now()) - INTERVAL '1 month' AND ts < date_trunc('month', now())",
