@@ -126,8 +126,10 @@ func (s stored) restore(location string, flags ...string) {
 // continueDatabase reads what was written under both keys of a private database, and adds a row.
 func (s stored) continueDatabase() {
 	s.ask("sql", "--database", "books", "-c", "INSERT INTO entries VALUES (3)")
-	s.expect("entries", s.ask("sql", "--database", "books", "--output", "csv",
-		"-c", "SELECT n FROM entries ORDER BY n"), "n\n1\n2\n3\n")
+	got := s.ask("sql", "--database", "books", "-c", "SELECT array_agg(n ORDER BY n) FROM entries")
+	if !strings.Contains(got, "{1,2,3}") {
+		s.Errorf("the private database has\n%s", got)
+	}
 }
 
 // result runs a command, and decodes its output into to.
