@@ -46,8 +46,8 @@ func (a *App) OnlyOrdered() bool {
 	})
 }
 
-// Erasing reports whether the block that awaits Commit has deleted erased rows. It must be called
-// on the goroutine that executes blocks.
+// Erasing reports whether the block that awaits Commit takes the first checkpoint that lacks some
+// erased rows. It must be called on the goroutine that executes blocks.
 func (a *App) Erasing() bool {
 	height := a.pending.Summary().Height
 	//weir:unordered a disjunction does not depend on order
@@ -56,7 +56,7 @@ func (a *App) Erasing() bool {
 			return true
 		}
 	}
-	return len(a.state.DroppedErasures) > 0
+	return len(a.state.DroppedErasures) > 0 || a.state.ErasedKeyAt(height-1)
 }
 
 // Export is a checkpoint in the form that OfferSnapshot and ApplySnapshotChunk take.

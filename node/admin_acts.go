@@ -19,6 +19,9 @@ type adminActs struct {
 	genesis *home.Genesis
 	audit   *auditlog.Log
 	erased  chan struct{}
+	noting  sync.Mutex
+	// onErasure is called for a block with an ERASE.
+	onErasure func(backup.Erasure)
 	// A private database has a name. It replays its blocks in the background, and those from before
 	// the network's time since were logged before the restart.
 	database string
@@ -36,6 +39,7 @@ func watchAdminActs(o *Options, genesis *home.Genesis, conf *app.Config) *adminA
 		opts: o, genesis: genesis, audit: auditlog.Open(o.Home, o.Audit, o.Log),
 		erased: make(chan struct{}, 1),
 	}
+	a.onErasure = func(e backup.Erasure) { a.noteErasure(e, e.Height) }
 	return a.watch(conf)
 }
 
@@ -76,11 +80,12 @@ func (a *adminActs) committed(c *app.Committed) {
 	}
 	a.events = block.Events()
 	clear(a.pending)
-	if a.live || a.database != "" && c.TimeMicros >= a.since {
+	fresh := a.live || a.database != "" && c.TimeMicros >= a.since
+	if fresh {
 		a.record()
 	}
-	if erasures != nil && a.database == "" { // backups have only the network's heights
-		a.noteErasure(erasures[0])
+	if erasures != nil && (fresh || a.database == "") {
+		a.onErasure(erasures[0])
 	}
 }
 
@@ -100,8 +105,11 @@ func (a *adminActs) record() {
 	}
 }
 
-func (a *adminActs) noteErasure(e backup.Erasure) {
-	if err := backup.NoteErasure(a.opts.Home, a.genesis, e); err != nil {
+// noteErasure tells backups of an erasure. top is the network's height.
+func (a *adminActs) noteErasure(e backup.Erasure, top int64) {
+	a.noting.Lock()
+	defer a.noting.Unlock()
+	if err := backup.NoteErasure(a.opts.Home, a.genesis, e, top); err != nil {
 		a.opts.Log.Error("cannot record an ERASE for weir restore: take a backup now", "err", err)
 	}
 	select {

@@ -18,6 +18,7 @@ import (
 	"weir/app/units"
 	"weir/internal/invariant"
 	"weir/ledger/store"
+	"weir/node/backup"
 	"weir/node/home"
 	"weir/node/private"
 	"weir/node/session"
@@ -116,6 +117,10 @@ func (db *database) openApp() (err error) {
 	conf.Windows, conf.SnapshotBlocks = nil, 0
 	db.admin = (&adminActs{
 		audit: db.network.admin.audit, database: db.def.Name, since: db.databases.Snapshot().TimeMicros,
+		onErasure: func(backup.Erasure) { // backups have only the network's heights
+			top := db.databases.Snapshot().Height()
+			db.network.admin.noteErasure(backup.Erasure{Height: top, Relation: db.def.Name}, top)
+		},
 	}).watch(&conf)
 	if db.app, err = app.New(conf); err != nil {
 		return errors.Join(err, db.kv.Close())

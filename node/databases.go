@@ -21,6 +21,7 @@ import (
 	"weir/app/units"
 	"weir/client/api"
 	"weir/ledger"
+	"weir/node/backup"
 	"weir/node/config"
 	"weir/node/home"
 	"weir/node/private"
@@ -155,6 +156,12 @@ func (d *databases) reconcile(ctx context.Context) (err error) {
 	r, wanted := d.registry(), map[uint32]*registry.Database{}
 	if !r.Used() {
 		return nil
+	}
+	for _, db := range r.Databases() {
+		if db.Erased > 0 { // the backups of outsiders have its entries too
+			d.shared.admin.noteErasure(backup.Erasure{Height: db.Erased, Relation: db.Name},
+				d.Snapshot().Height())
+		}
 	}
 	for _, org := range r.Acceptors() {
 		if !d.ActsFor(org) {

@@ -31,7 +31,9 @@ import (
 	"weir/ledger/store"
 	"weir/node"
 	"weir/node/authn"
+	"weir/node/backup"
 	"weir/node/config"
+	"weir/node/homecopy"
 	"weir/node/maintenance"
 	"weir/node/private"
 )
@@ -201,6 +203,42 @@ func TestPrivateDatabase(t *testing.T) {
 }
 
 // testAuditLog follows beta's replay of the database, which must not log its acts again.
+// TestPrivateErasureReplacesBackups backs up an outsider, whose blocks have the encrypted rows.
+func TestPrivateErasureReplacesBackups(t *testing.T) {
+	r, ctx := newRivals(t), t.Context()
+	a := r.alpha.mustOpen(t, "alpha", "ab")
+	execAll(t, a, "CREATE TABLE t (id int PRIMARY KEY, who text) WITH (history = true)",
+		"INSERT INTO t VALUES (1, 'lovelace')")
+	repository := backup.Options{To: t.TempDir(), Identity: newIdentity(t), Erased: backup.DropErased}
+	archive, plain := backup.Options{To: t.TempDir(), Blocks: true}, backup.Options{To: t.TempDir()}
+	take := func(o backup.Options) (*backup.Result, error) {
+		c := sure(homecopy.Take(ctx, r.outsider.home))
+		defer c.Close()
+		o.Home = c.Home
+		return backup.Take(ctx, o)
+	}
+	sure(take(plain))
+	sure(take(repository))
+	sure(take(archive))
+
+	execAll(t, a, "ERASE FROM t WHERE id = 1")
+	if err := r.alpha.stop(); err != nil {
+		t.Fatal(err)
+	}
+	_, err := backup.Restore(ctx,
+		backup.RestoreOptions{From: plain.To, Home: r.alpha.home, Replace: true})
+	wantIs(t, err, backup.ErrPredatesErasure) // a member knows at once
+	r.alpha.start(t)
+
+	for end := time.Now().Add(2 * time.Minute); sure(take(repository)).Deleted == 0; {
+		if time.Sleep(time.Second); time.Now().After(end) {
+			t.Fatal("the erasure has not replaced the outsider's backups")
+		}
+	}
+	_, err = take(archive)
+	wantIs(t, err, backup.ErrErased)
+}
+
 func (r *rivals) testAuditLog(t *testing.T) {
 	const act = `"database":"ab","action":"CREATE STREAM zanzibar_calls`
 	for n, want := range map[*network]int{r.alpha: 2, r.beta: 1} { // alpha also has the statement

@@ -186,6 +186,12 @@ func (k *logRetention) Erase(def *catalog.Relation, e replicated.Erased) {
 
 // Overdue reports whether an erasure requires a checkpoint now.
 func (k *logRetention) Overdue() bool {
+	// A private database's stream keeps erased rows until a checkpoint without them replaces it. A
+	// checkpoint has the operator state of the one before it, so a key needs two.
+	if k.State.Rules.Database() != "" && (len(k.State.DroppedErasures) > 0 ||
+		k.State.ErasedKeyAt(k.Height) || k.State.ErasedKeyAt(k.Height-1)) {
+		return true
+	}
 	//weir:unordered a disjunction does not depend on order
 	for _, s := range k.State.Segments {
 		if slices.ContainsFunc(s.Erased, func(e replicated.Erased) bool { return e.Due(k.Now) }) {

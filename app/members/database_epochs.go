@@ -49,7 +49,7 @@ func (s *State) UpdateRegistry(before registry.Registry, streams Streams) {
 	slices.Sort(databases)
 	for _, name := range slices.Compact(databases) {
 		if d := r.Database(name); d != nil && s.countVotes(d) {
-			countReleases(d, streams)
+			s.countReleases(d, streams)
 			s.updateEpoch(d, streams)
 		}
 	}

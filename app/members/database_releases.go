@@ -13,14 +13,16 @@ import (
 
 func init() { procedures["release_entries"] = releaseEntries }
 
-// releaseEntries executes release_entries(database, before, base), with which a member's node says
-// that it has verified a snapshot in the database's stream.
+// releaseEntries executes release_entries(database, before, base, erased), with which a member's
+// node says that it has verified a snapshot in the database's stream.
 func releaseEntries(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 	if rej := s.checkOrganisation(who); rej != nil {
 		return rej
 	}
 	d := s.registry().Database(args[0].S)
-	vote := registry.Release{Org: who.Org, Before: uint64(args[1].I), Base: uint64(args[2].I)}
+	vote := registry.Release{
+		Org: who.Org, Before: uint64(args[1].I), Base: uint64(args[2].I), Erased: args[3].Bool(),
+	}
 	switch {
 	case d == nil || d.Epoch == 0:
 		return tx.RejectSQL("3D000", "database "+txt.Quote(args[0].S)+" does not exist")
@@ -41,7 +43,7 @@ func releaseEntries(s *State, who auth.Member, args []value.Datum) *tx.Reject {
 }
 
 // countReleases shortens the stream of a database if all of its members have asked for the same.
-func countReleases(d *registry.Database, streams Streams) {
+func (s *State) countReleases(d *registry.Database, streams Streams) {
 	d.Releases = slices.DeleteFunc(d.Releases, func(r registry.Release) bool {
 		return !slices.Contains(d.Members, r.Org)
 	})
@@ -50,12 +52,15 @@ func countReleases(d *registry.Database, streams Streams) {
 	}
 	first := d.Releases[0]
 	if slices.ContainsFunc(d.Releases, func(r registry.Release) bool {
-		return r.Before != first.Before || r.Base != first.Base
+		return r.Before != first.Before || r.Base != first.Base || r.Erased != first.Erased
 	}) {
 		return
 	}
 	if streams.Forget(d.Stream, first.Before) {
 		d.Base = first.Base
+		if first.Erased {
+			d.Erased = s.Height
+		}
 	}
 	d.Releases = nil
 }

@@ -50,12 +50,15 @@ type Database struct {
 	// Releases has the votes for a later one, ascending.
 	Base     uint64
 	Releases []Release
+	// Erased is the last block that has deleted entries with erased rows from the stream, or 0.
+	Erased int64
 }
 
 // Release asks the network to forget the batches before one, in favour of a snapshot.
 type Release struct {
 	Org          string
 	Before, Base uint64
+	Erased       bool // they have erased rows, so backups of the network must forget them too
 }
 
 // Roster lists the organisations of a database, ascending.
@@ -165,9 +168,9 @@ func (r Registry) Database(name string) *Database {
 	for range in.Count() {
 		d.Votes = append(d.Votes, Vote{in.String(), Roster{readNames(in), readNames(in)}})
 	}
-	d.Base = in.Uvarint()
+	d.Base, d.Erased = in.Uvarint(), int64(in.Uvarint())
 	for range in.Count() {
-		d.Releases = append(d.Releases, Release{in.String(), in.Uvarint(), in.Uvarint()})
+		d.Releases = append(d.Releases, Release{in.String(), in.Uvarint(), in.Uvarint(), in.Bool()})
 	}
 	mustClose(in)
 	return d
@@ -193,9 +196,11 @@ func (r Registry) Put(d *Database) {
 	for _, v := range d.Votes {
 		b = v.append(canon.AppendString(b, v.Org))
 	}
-	b = canon.AppendUvarint(canon.AppendUvarint(b, d.Base), uint64(len(d.Releases)))
+	b = canon.AppendUvarint(canon.AppendUvarint(b, d.Base), uint64(d.Erased))
+	b = canon.AppendUvarint(b, uint64(len(d.Releases)))
 	for _, v := range d.Releases {
 		b = canon.AppendUvarint(canon.AppendUvarint(canon.AppendString(b, v.Org), v.Before), v.Base)
+		b = canon.AppendBool(b, v.Erased)
 	}
 	r.Set(key(kindDatabase, d.Name), b)
 	for _, org := range d.acceptors() {

@@ -23,6 +23,13 @@ func keyErasure(def *catalog.Relation) []Erased {
 	return []Erased{{First: at, End: at + 1, Last: 1, Height: height, State: EraseDone, Done: height}}
 }
 
+// ErasedKeyAt reports whether the last ERASE from some table was in the block of a height.
+func (x *State) ErasedKeyAt(height int64) bool {
+	return height > 0 && slices.ContainsFunc(x.Catalog.All(), func(r *catalog.Relation) bool {
+		return r.ErasedHeight() == height
+	})
+}
+
 // DropErasure preserves the last ERASE from a table that is being dropped; see DroppedErasures.
 func (x *State) DropErasure(def *catalog.Relation) {
 	if list := keyErasure(def); list != nil {

@@ -55,7 +55,7 @@ func archive(ctx context.Context, o Options, from *export) (_ *Archived, err err
 	if err := a.open(gen); err != nil {
 		return nil, err
 	}
-	if err := a.settleErasures(ctx, at); err != nil {
+	if err := a.settleErasures(ctx, from); err != nil {
 		return nil, err
 	}
 	if err := a.copyBlocks(ctx); err != nil {

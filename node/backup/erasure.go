@@ -13,6 +13,8 @@ import (
 	"strconv"
 	"strings"
 
+	"weir/app/registry"
+	"weir/app/replicated"
 	"weir/app/sysunits"
 	"weir/app/tx"
 	"weir/app/units"
@@ -22,7 +24,8 @@ import (
 	"weir/stream/sql/parse"
 )
 
-// Erasure is an ERASE statement. It does not say which rows were erased.
+// Erasure is an ERASE statement. It does not say which rows were erased. For a private database,
+// it has a height of the network, and the database's name.
 type Erasure struct {
 	Height   int64  `json:"height"`
 	Relation string `json:"relation"`
@@ -42,13 +45,18 @@ const (
 // ErrErased reports an erasure that Options.Erased does not settle.
 var ErrErased = errors.New("the archive would keep erased rows")
 
-// settleErasures applies Options.Erased. at is the state of the checkpoint.
-func (a *archiver) settleErasures(ctx context.Context, at *ledger.Version) error {
-	pending, err := pendingErasures(at)
+// settleErasures applies Options.Erased.
+func (a *archiver) settleErasures(ctx context.Context, from *export) error {
+	pending, err := pendingErasures(from.version)
+	if err != nil {
+		return err
+	}
+	private, err := from.privateErasures()
 	if err != nil {
 		return err
 	}
 	x := a.index
+	private = slices.DeleteFunc(private, func(e Erasure) bool { return e.Height <= x.States[0] })
 	known := len(x.Erasures)
 	for h := x.Last + 1; h <= a.top; h++ {
 		found, err := erasuresIn(a.chain, h)
@@ -57,7 +65,7 @@ func (a *archiver) settleErasures(ctx context.Context, at *ledger.Version) error
 		}
 		x.Erasures = append(x.Erasures, found...)
 	}
-	for _, e := range pending {
+	for _, e := range slices.Concat(pending, private) {
 		if !slices.ContainsFunc(x.Erasures, func(o Erasure) bool { return o.Height == e.Height }) {
 			x.Erasures = append(x.Erasures, e)
 		}
@@ -77,6 +85,22 @@ func (a *archiver) settleErasures(ctx context.Context, at *ledger.Version) error
 			"blocks in %s, or --erased keep to keep the rows", ErrErased, x.Erasures[known], a.To)
 	}
 	return nil
+}
+
+// privateErasures returns the erasures that no block shows. The registry has those that private
+// databases have finished, and the home has the latest of all that the node knows of.
+func (x *export) privateErasures() (list []Erasure, err error) {
+	if x.parts != nil {
+		auth := replicated.NewOverlay(x.version.Reader(units.System(units.KindAuth)))
+		for _, d := range (registry.Registry{Overlay: auth}).Databases() {
+			list = append(list, Erasure{d.Erased, d.Name})
+		}
+	}
+	noted, err := notedErasure(x.home)
+	if noted.Height <= x.lastBlock() {
+		list = append(list, noted)
+	}
+	return list, err
 }
 
 // pendingErasures returns the erasures whose rows are still in a state.

@@ -17,7 +17,7 @@ import (
 )
 
 // tombstoneFile is the name of the tombstone in a directory of backups, a repository or a home.
-const tombstoneFile = "last-erasure.json"
+const tombstoneFile = home.ErasureFile
 
 // ErrPredatesErasure reports a backup whose last block is older than a known ERASE.
 var ErrPredatesErasure = errors.New("the backup would bring erased rows back")
@@ -80,12 +80,16 @@ func (t tombstone) write(dir string) error {
 func networkOf(g *home.Genesis) string { return fmt.Sprintf("%x", g.Domain.GenesisHash) }
 
 // NoteErasure records an ERASE in a home, outside its data directory, so that Restore knows of it
-// even if no backup has followed.
-func NoteErasure(dir string, g *home.Genesis, e Erasure) error {
+// even if no backup has followed. A later one stays, unless it is above the node's height top, as
+// after a rollback.
+func NoteErasure(dir string, g *home.Genesis, e Erasure, top int64) error {
+	if old, _ := notedErasure(dir); e.Height <= old.Height && old.Height <= top {
+		return nil
+	}
 	return tombstone{Erasure: e, Network: networkOf(g)}.write(dir)
 }
 
-// notedErasure returns the last argument of NoteErasure, or zero.
+// notedErasure returns what NoteErasure has recorded, or zero.
 func notedErasure(dir string) (Erasure, error) {
 	t, err := readTombstone(dir)
 	if err != nil || t.Height == 0 {
@@ -141,6 +145,11 @@ func (x *export) updateTombstone(ctx context.Context, dir string) error {
 // findErasures adds to t what the checkpoint and the blocks above since record. The checkpoint
 // forgets dropped relations, and blocks are pruned, so both are searched.
 func (x *export) findErasures(ctx context.Context, t *tombstone, since int64) (err error) {
+	private, err := x.privateErasures()
+	if err != nil {
+		return err
+	}
+	t.add(private...)
 	if x.parts != nil {
 		list, err := streamErasures(x.version, func(*sysunits.Erased) bool { return true })
 		if err != nil {

@@ -22,6 +22,9 @@ var ErrEmpty = errors.New("no node has run in this home yet")
 const SigningWay = `Write {"height":"H","round":0,"step":3} into it, where H is a height that ` +
 	"the network has not reached yet: the validator then signs only blocks above H, and none twice"
 
+// ErasureFile names the record of the last ERASE, in a home and beside backups.
+const ErasureFile = "last-erasure.json"
+
 // ColumnsName is the directory of the column files in the data directory.
 const ColumnsName = "columns"
 

@@ -10,6 +10,7 @@ import (
 
 	"weir/ledger"
 	"weir/ledger/store"
+	"weir/node/home"
 )
 
 // Chain is consensus, as *consensus.Node is.
@@ -23,7 +24,9 @@ type Chain interface {
 const ledgerName = "weir"
 
 // configFiles are what of a home's configuration a reader needs. There is no key among them.
-var configFiles = []string{"config.toml", "genesis.json", "weir.toml"}
+var configFiles = []string{
+	"config/config.toml", "config/genesis.json", "config/weir.toml", home.ErasureFile,
+}
 
 // For some moments after a block CometBFT's state is that of the block before. A backup needs the
 // state of the checkpoint that it takes, so a copy waits for it, in so many tries.
@@ -91,12 +94,12 @@ func cannotCopy(backend store.Backend) error {
 // config copies the configuration; a home need not have all of it.
 func (m *maker) config(to string) error {
 	for _, name := range configFiles {
-		b, err := os.ReadFile(filepath.Join(m.home, "config", name))
+		b, err := os.ReadFile(filepath.Join(m.home, name))
 		if errors.Is(err, os.ErrNotExist) {
 			continue
 		}
 		if err == nil {
-			err = os.WriteFile(filepath.Join(to, "config", name), b, 0o600)
+			err = os.WriteFile(filepath.Join(to, name), b, 0o600)
 		}
 		if err != nil {
 			return err

@@ -78,11 +78,6 @@ func (c *Compactor) step() (err error) {
 	} else if at.Leaves <= db.Base {
 		return nil
 	}
-	if at.Offered > db.Base {
-		if err := c.confirm(src, db, at.Offered); err != nil || c.valid != nil {
-			return err
-		}
-	}
 	if db.Base != c.base.leaf {
 		h, err := c.readOwnHead(src, db.Base)
 		if err != nil {
@@ -93,14 +88,20 @@ func (c *Compactor) step() (err error) {
 		}
 		c.base = *h
 	}
+	base := cmp.Or(c.base.Checkpoint.Position, &Position{})
+	if at.Offered > db.Base {
+		if err := c.confirm(src, db, at.Offered, base); err != nil || c.valid != nil {
+			return err
+		}
+	}
 	if org := db.Members[0]; c.network.ActsFor(org) {
-		return c.publishIfDue(src, org, at, cmp.Or(c.base.Checkpoint.Position, &Position{}))
+		return c.publishIfDue(src, org, at, base)
 	}
 	return nil
 }
 
 // confirm verifies the snapshot whose head is in a batch, and votes for it if it is right.
-func (c *Compactor) confirm(src *source, db *registry.Database, leaf uint64) error {
+func (c *Compactor) confirm(src *source, db *registry.Database, leaf uint64, base *Position) error {
 	own := slices.DeleteFunc(slices.Clone(db.Members), func(org string) bool {
 		return !c.network.ActsFor(org)
 	})
@@ -119,13 +120,16 @@ func (c *Compactor) confirm(src *source, db *registry.Database, leaf uint64) err
 		c.valid = nil
 		return nil
 	}
+	at := c.valid.Checkpoint.Position
 	for _, org := range own {
-		vote := registry.Release{Org: org, Before: c.valid.Checkpoint.Position.firstNeeded(), Base: leaf}
+		vote := registry.Release{
+			Org: org, Before: at.firstNeeded(), Base: leaf, Erased: at.Erased != base.Erased,
+		}
 		if slices.Contains(db.Releases, vote) {
 			continue
 		}
-		if err := c.Execute(c.ctx, org, fmt.Sprintf("CALL release_entries('%s', %d, %d)",
-			db.Name, vote.Before, vote.Base)); err != nil {
+		if err := c.Execute(c.ctx, org, fmt.Sprintf("CALL release_entries('%s', %d, %d, %t)",
+			db.Name, vote.Before, vote.Base, vote.Erased)); err != nil {
 			return err
 		}
 	}

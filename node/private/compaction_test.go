@@ -103,7 +103,7 @@ func TestErasureShortensTheStream(t *testing.T) {
 		t.Fatal("one member has shortened the stream")
 	}
 	beta.compact(nil)
-	if w.db().Base == 0 || strings.Contains(alpha.decrypted(), "forget me") {
+	if w.db().Base == 0 || w.db().Erased == 0 || strings.Contains(alpha.decrypted(), "forget me") {
 		t.Fatalf("the erased row is still in the stream: %+v", w.db())
 	}
 
@@ -139,6 +139,39 @@ func TestErasureShortensTheStream(t *testing.T) {
 	}
 	if w.db().Base <= first {
 		t.Errorf("the second snapshot is not confirmed: %+v", w.db())
+	}
+}
+
+// TestErasureNeedsNoFurtherWrites lets an idle database rid its stream of erased rows.
+func TestErasureNeedsNoFurtherWrites(t *testing.T) {
+	for _, c := range []struct{ secret, erase string }{
+		{"in the table", "ERASE FROM alpha.p WHERE id = 1"},
+		{"in the table", "ERASE FROM alpha.p WHERE id = 1; DROP TABLE alpha.p CASCADE"},
+		{"in the stream", "ERASE FROM alpha.s WHERE weir_offset = 0 WITHIN '7d'; DROP STREAM alpha.s"},
+	} {
+		w, alpha, beta := newPair(t)
+		for _, statement := range append([]string{
+			"CREATE TABLE alpha.p (id int PRIMARY KEY, note text) WITH (history = true)",
+			"CREATE MATERIALIZED VIEW alpha.v AS SELECT count(DISTINCT note) FROM alpha.p",
+			"CREATE STREAM alpha.s (note text)",
+			"DO $$BEGIN INSERT INTO alpha.s VALUES ('in the stream'); END$$",
+			"INSERT INTO alpha.p VALUES (1, 'in the table')",
+		}, strings.Split(c.erase, ";")...) {
+			alpha.must(statement, beta)
+		}
+		for alpha.app.HasWorkLeft() {
+			w.append(entry{kind: kindTick, org: "alpha"})
+			w.settle(alpha, beta)
+		}
+		if err := alpha.app.Drain(); err != nil {
+			t.Fatal(err)
+		}
+		for _, p := range []*peer{alpha, alpha, beta} {
+			p.compact(nil)
+		}
+		if w.db().Erased == 0 || strings.Contains(alpha.decrypted(), c.secret) {
+			t.Errorf("after %q, the row is still in the stream: %+v", c.erase, w.db())
+		}
 	}
 }
 
@@ -186,22 +219,26 @@ func TestReleaseNeedsAllMembers(t *testing.T) {
 		org, args, state string
 		kept             uint64
 	}{
-		{"gamma", "'db', 2, 3", "42501", 0},
-		{"alpha", "'other', 2, 3", "3D000", 0},
-		{"alpha", "'db', 2, 2", "22023", 0},
-		{"alpha", "'db', -1, 2", "22023", 0},
-		{"alpha", "'db', 1000, 1001", "", 0},
-		{"beta", "'db', 1000, 1001", "", 0}, // beyond the stream
-		{"alpha", "'db', 2, 3", "", 0},
-		{"beta", "'db', 2, 4", "", 0},
-		{"beta", "'db', 2, 3", "", 2},
-		{"alpha", "'db', 1, 3", "", 2},
-		{"beta", "'db', 1, 3", "", 2},
+		{"gamma", "'db', 2, 3, false", "42501", 0},
+		{"alpha", "'other', 2, 3, false", "3D000", 0},
+		{"alpha", "'db', 2, 2, false", "22023", 0},
+		{"alpha", "'db', -1, 2, false", "22023", 0},
+		{"alpha", "'db', 1000, 1001, false", "", 0},
+		{"beta", "'db', 1000, 1001, false", "", 0}, // beyond the stream
+		{"alpha", "'db', 2, 3, false", "", 0},
+		{"beta", "'db', 2, 4, false", "", 0},
+		{"beta", "'db', 2, 3, true", "", 0},
+		{"beta", "'db', 2, 3, false", "", 2},
+		{"alpha", "'db', 1, 3, false", "", 2},
+		{"beta", "'db', 1, 3, false", "", 2},
 	} {
 		state := w.exec(c.org, c.org, "CALL release_entries("+c.args+")")
 		if kept := w.source().log.Kept().From; state != c.state || kept != c.kept {
 			t.Errorf("%+v: SQLSTATE %q, kept from %d", c, state, kept)
 		}
+	}
+	if w.db().Erased != 0 {
+		t.Error("a release without an erasure would delete backups")
 	}
 }
 

@@ -43,7 +43,7 @@ type Position struct {
 	Busy bool
 
 	Bytes    int64  // of all entries that have arrived
-	Erased   int64  // the last block that has deleted erased rows
+	Erased   int64  // the last block for which App.Erasing was true
 	Offered  uint64 // the last batch with the head of a snapshot, or 0
 	LastPart int64  // the network's time at the last part of one
 }

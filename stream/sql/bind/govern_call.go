@@ -73,6 +73,7 @@ var procedures = map[string]procedure{
 	}},
 	"release_entries": {since: feature.PrivateDatabases, parameters: []procedureParameter{
 		{"database", value.Text}, {"before", value.Int8}, {"base", value.Int8},
+		{"erased", value.Bool},
 	}},
 	"ready": {parameters: []procedureParameter{
 		{"key", value.Text}, {"node", value.Text}, {"height", value.Int8}, {"signature", value.Text},
