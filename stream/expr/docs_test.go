@@ -16,7 +16,7 @@ import (
 	"weir/stream/value"
 )
 
-var rewriteFunctions = flag.Bool("functions", false, "write docs/sql/functions.md anew")
+var rewriteFunctions = flag.Bool("functions", false, "write the pages that list functions anew")
 
 const functionsHead = `# Functions
 
@@ -58,8 +58,12 @@ var kindTitles = []struct {
 
 // TestFunctionsDocument: docs/sql/functions.md is what the declarations say.
 func TestFunctionsDocument(t *testing.T) {
-	got := []byte(functionsPage(library.Catalog()))
-	path := filepath.Join("..", "..", "docs", "sql", "functions.md")
+	checkPage(t, "sql/functions.md", functionsPage(library.Catalog()))
+	checkPage(t, "spec/operator-names.md", operatorNamesPage(library.Catalog()))
+}
+
+func checkPage(t *testing.T, name, text string) {
+	got, path := []byte(text), filepath.Join("..", "..", "docs", name)
 	if *rewriteFunctions {
 		if err := os.WriteFile(path, got, 0o644); err != nil {
 			t.Fatal(err)
@@ -105,8 +109,13 @@ func functionsPage(all []library.Function) string {
 	for _, k := range kindTitles {
 		section(k.title, "", func(f library.Function) bool { return f.Kind == k.kind })
 	}
-	b.WriteString("\n## Names in plans\n\n")
-	b.WriteString("Plans, including those in proof files, refer to operators by these names.\n\n")
+	return b.String()
+}
+
+func operatorNamesPage(all []library.Function) string {
+	var b strings.Builder
+	b.WriteString("# Names of SQL operators\n\n")
+	b.WriteString("[Plans](plans.md#functions) refer to SQL's operators by these names.\n\n")
 	b.WriteString("| Operator | Name |\n| --- | --- |\n")
 	for _, f := range all {
 		if calledName(f) == "" {

@@ -50,7 +50,7 @@ func descendants(c *cobra.Command) []*cobra.Command {
 }
 
 // minCommonUses is the number of commands that must define a flag alike for it to be common.
-const minCommonUses = 5
+const minCommonUses = 3
 
 // commonFlags maps the name of each common flag to the table row of its most frequent definition.
 func commonFlags(commands []*cobra.Command) map[string]string {

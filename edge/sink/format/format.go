@@ -91,7 +91,7 @@ func New(format string, w io.Writer, columns []api.RelationColumn, o Options) (W
 	for i, c := range columns {
 		var err error
 		if types[i], err = client.ParseType(c.Type); err != nil {
-			return nil, fmt.Errorf("column %q: %w", c.Name, err)
+			return nil, fmt.Errorf("column %q: %w: export a query that casts it to text", c.Name, err)
 		}
 		if seen[c.Name] {
 			return nil, fmt.Errorf("two columns are named %q: give one another name with AS", c.Name)
