@@ -131,8 +131,10 @@ func (s *State) countVotes(d *registry.Database) (begun bool) {
 			break
 		}
 	}
-	if slices.ContainsFunc(d.All(), gone) {
-		setRoster(d, d.Without(gone))
+	// An absent organisation keeps its place, since none that has left can return.
+	removed := func(org string) bool { return gone(org) && !s.isAbsent(org) }
+	if slices.ContainsFunc(d.All(), removed) {
+		setRoster(d, d.Without(removed))
 	}
 	return begun
 }

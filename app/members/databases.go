@@ -54,7 +54,7 @@ func createDatabase(s *State, who auth.Member, c *sql.CreateDatabase) *tx.Reject
 	if roster.Members == nil {
 		roster.Members = []string{who.Org}
 	}
-	if rej := cmp.Or(s.checkOrganisation(who), s.checkRoster(roster)); rej != nil {
+	if rej := cmp.Or(s.checkOrganisation(who), s.checkRoster(roster, nil)); rej != nil {
 		return rej
 	}
 	if !roster.Has(who.Org) {
@@ -74,15 +74,16 @@ func createDatabase(s *State, who auth.Member, c *sql.CreateDatabase) *tx.Reject
 	return s.voteOnRoster(d, who.Org, roster, roster.All())
 }
 
-// checkRoster rejects a roster that no database can have.
-func (s *State) checkRoster(r registry.Roster) *tx.Reject {
+// checkRoster rejects a roster that a database cannot have. d is nil for a new one.
+func (s *State) checkRoster(r registry.Roster, d *registry.Database) *tx.Reject {
 	all := r.All()
 	if len(all) > comet.MaxMembers {
 		return tx.RejectSQL("54000", txt.Sprintf("a database can have at most %d members and observers",
 			comet.MaxMembers))
 	}
 	for i, org := range all {
-		if s.checkMember(org) != nil {
+		if staysAbsent := d != nil && d.Has(org) && s.isAbsent(org); !staysAbsent &&
+			s.checkMember(org) != nil {
 			return tx.RejectSQL("42704", "organisation "+txt.Quote(org)+" does not exist")
 		}
 		if i > 0 && org == all[i-1] {
@@ -212,7 +213,7 @@ func dropDatabase(s *State, who auth.Member, st *sql.DropDatabase) *tx.Reject {
 func alterDatabase(s *State, who auth.Member, st *sql.AlterDatabase) *tx.Reject {
 	r := registry.Roster{Members: st.Members, Observers: st.Observers}
 	d, rej := s.ownDatabase(who, st.Name)
-	if rej = cmp.Or(rej, s.checkRoster(r)); rej != nil {
+	if rej = cmp.Or(rej, s.checkRoster(r, d)); rej != nil {
 		return rej
 	}
 	joining := newcomers(d, r)

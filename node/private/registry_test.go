@@ -91,6 +91,35 @@ func TestVotesOnADatabase(t *testing.T) {
 	}
 }
 
+// An organisation that a recovery has left out stays in its databases until a vote removes it.
+func TestAbsentMemberKeepsItsPlace(t *testing.T) {
+	readmit := fmt.Sprintf("CREATE ROLE delta ADMIN '%x'", sliceOf(publicOf("delta")))
+	for proposal, want := range map[string]string{
+		readmit:                             "3 [alpha delta] []",
+		"DROP ROLE delta":                   "4 [alpha] []",
+		"ALTER DATABASE db MEMBERS 'alpha'": "4 [alpha] []",
+	} {
+		w := newDatabase(t, "MEMBERS 'alpha, beta, delta'", "alpha", "beta", "delta")
+		w.foundSuccessor()
+		for _, step := range []struct{ signer, text, want string }{
+			{"alpha", (&Secret{1}).Identity("alpha").Registration(), "2 [alpha beta delta] []"},
+			{"alpha", "DROP DATABASE db", "2 [alpha beta delta] []"},
+			{"gamma", "CREATE DATABASE other MEMBERS 'gamma, delta'", "42704"},
+			{"beta", "ALTER DATABASE db MEMBERS 'alpha, delta'", "3 [alpha delta] []"},
+			{"alpha", "CALL propose($$" + proposal + "$$)", "3 [alpha delta] []"},
+			{"beta", "CALL vote(1, true)", ""},
+		} {
+			if got := w.outcome(step.signer, step.text); step.want != "" && got != step.want {
+				t.Fatalf("%s: %.60s: %s, want %s", step.signer, step.text, got, step.want)
+			}
+		}
+		w.exec("gamma", "gamma", "CALL vote(1, true)") // the proposal may have passed already
+		if got := w.outcome("alpha", "DROP DATABASE IF EXISTS none"); got != want {
+			t.Errorf("after %s: %s, want %s", proposal, got, want)
+		}
+	}
+}
+
 func TestDatabaseKeys(t *testing.T) {
 	w := newWorld(t)
 	first, second := (&Secret{1}).Identity("alpha"), (&Secret{2}).Identity("alpha")

@@ -35,6 +35,8 @@ var allOrgs = []string{"alpha", "beta", "gamma", "delta"}
 type world struct {
 	t       *testing.T
 	app     *app.App
+	kv      *store.Memory
+	genesis auth.Genesis
 	domain  tx.Domain
 	now     time.Time
 	nonce   uint64
@@ -76,15 +78,34 @@ func newWorld(t *testing.T) *world {
 	w := &world{
 		t: t, domain: tx.Domain{ChainID: "test", GenesisHash: sha256.Sum256(state)},
 		now: time.Unix(1_800_000_000, 0), lanes: map[string]tx.Spec{}, secrets: map[string][]*Secret{},
-		hashes: map[int64][32]byte{},
+		hashes: map[int64][32]byte{}, kv: store.NewMemory(), genesis: g,
 	}
-	w.app = must(app.New(app.Config{
-		Domain: w.domain, Store: store.NewMemory(), OnCommit: func(c *app.Committed) { w.last = c },
-		Founders: []members.Founder{{Key: publicOf("validator"), Power: 1, Node: "alpha"}},
-	}))
-	must(w.app.InitChain(t.Context(), &abci.RequestInitChain{ChainId: "test", AppStateBytes: state}))
-	w.block(0)
+	w.start(state)
 	return w
+}
+
+var soleValidator = []members.Founder{{Key: publicOf("validator"), Power: 1, Node: "alpha"}}
+
+// start makes the first block of a chain.
+func (w *world) start(state []byte) {
+	w.app = must(app.New(app.Config{
+		Domain: w.domain, Store: w.kv, OnCommit: func(c *app.Committed) { w.last = c },
+		Founders: soleValidator,
+	}))
+	must(w.app.InitChain(w.t.Context(),
+		&abci.RequestInitChain{ChainId: w.domain.ChainID, AppStateBytes: state}))
+	w.block(0)
+}
+
+// foundSuccessor continues the network without its last organisation.
+func (w *world) foundSuccessor() {
+	g, n := w.genesis, len(allOrgs)-1
+	g.Roles, g.Gateways, w.now = g.Roles[:n], g.Gateways[:n], w.now.Add(time.Microsecond)
+	r := must(w.app.ExecuteRecovery("successor", w.now, &g, soleValidator))
+	g.Predecessor = &auth.Predecessor{RecoveredAppHash: fmt.Sprintf("%x", r.AppHash)}
+	state := must(json.Marshal(g))
+	w.domain = tx.Domain{ChainID: "successor", GenesisHash: sha256.Sum256(state)}
+	w.start(state)
 }
 
 // newDatabase returns a world in which all organisations have keys, and those of orgs share db.
