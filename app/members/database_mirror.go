@@ -23,6 +23,8 @@ func (s *State) Private() bool {
 
 // checkNotOfNetwork rejects in a private database the statements that govern its network.
 func (s *State) checkNotOfNetwork(who auth.Member, stmt sql.Statement) *tx.Reject {
+	// A change of a copy would not reach the role's logins, and the network's next one would undo it.
+	mirrored := func(role string) bool { return s.Private() && s.registry().Mirrored(role) }
 	refused := false
 	switch st := stmt.(type) {
 	case *sql.CreateDatabase, *sql.AlterDatabase, *sql.DropDatabase:
@@ -30,7 +32,9 @@ func (s *State) checkNotOfNetwork(who auth.Member, stmt sql.Statement) *tx.Rejec
 	case *sql.CreateRole:
 		refused = who.Network && st.Joint == nil
 	case *sql.DropRole:
-		refused = who.Network && who.Parties == nil
+		refused = who.Network && who.Parties == nil || slices.ContainsFunc(st.Names, mirrored)
+	case *sql.AlterRole:
+		refused = st.Joint == nil && st.Setting != "shares" && mirrored(st.Name)
 	case *sql.Call:
 		refused = !slices.Contains([]string{
 			"propose", "vote", "create_closing_view", "close_period", "repeat_every",
@@ -40,7 +44,7 @@ func (s *State) checkNotOfNetwork(who auth.Member, stmt sql.Statement) *tx.Rejec
 		return nil
 	}
 	rej := tx.RejectSQL("0A000", "this "+stmt.Tag()+" cannot run in a private database")
-	rej.Hint = "Run it in the database weir. Organisations, keys and nodes are those of the network."
+	rej.Hint = "Run it in the database weir. Roles, keys and nodes are those of the network."
 	return rej
 }
 
@@ -130,7 +134,11 @@ func (s *State) mirrorRole(c *registry.Change) {
 			s.mirrorKey(&registry.Change{Subject: auth.Subject{Key: k.Key}, Removed: true}, &role)
 		}
 	}
+	if old, rej := s.info(c.Role); rej == nil { // each database has its own
+		role.Shares = old.Shares
+	}
 	auth.SaveInfo(s.Auth, role)
+	s.registry().SetMirrored(c.Role, !c.Removed)
 }
 
 func (s *State) mirrorKey(c *registry.Change, of *auth.Info) {

@@ -1,6 +1,7 @@
 package members
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -253,7 +254,7 @@ func (s *State) checkFeasible(statement string, about subject) *tx.Reject {
 	if rej == nil && !i.Organisation() {
 		return foreignRole(i)
 	}
-	return rej
+	return cmp.Or(rej, s.checkNotOfNetwork(auth.Member{Network: true}, about.stmt))
 }
 
 // greatParameters need the same majority as membership changes, because they determine who can

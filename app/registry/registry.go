@@ -22,7 +22,9 @@ const (
 	kindChange    = 0x45 // organisation, u64 height, subject -> Change
 	kindCount     = 0x46 // -> u32 databases ever offered; absent while the registry is empty
 
-	kindOwnName = auth.KindOwnName // -> name; only in the state of a private database
+	// Only the state of a private database has these.
+	kindOwnName  = auth.KindOwnName // -> name
+	kindMirrored = 0x48             // role that the network has -> 1
 )
 
 // RecipientSize is the size of an X-Wing public key.
@@ -319,6 +321,20 @@ func (r Registry) OwnName() string {
 
 // SetOwnName marks the state as that of a private database.
 func (r Registry) SetOwnName(name string) { r.Set([]byte{kindOwnName}, []byte(name)) }
+
+func mirroredKey(role string) []byte { return append([]byte{kindMirrored}, role...) }
+
+// Mirrored reports whether a role of a private database is the copy of one that the network has.
+func (r Registry) Mirrored(role string) bool { return r.Get(mirroredKey(role)) != nil }
+
+// SetMirrored records what Mirrored reports.
+func (r Registry) SetMirrored(role string, mirrored bool) {
+	if mirrored {
+		r.Set(mirroredKey(role), []byte{1})
+	} else if r.Mirrored(role) {
+		r.Delete(mirroredKey(role))
+	}
+}
 
 func appendNames(b []byte, names []string) []byte {
 	b = canon.AppendUvarint(b, uint64(len(names)))

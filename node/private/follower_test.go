@@ -138,6 +138,32 @@ func TestIdentitiesFollowTheNetwork(t *testing.T) {
 	}
 }
 
+// A statement that changed only the database's copy of a role would seem to have locked it out.
+func TestRolesOfTheNetworkAreChangedThere(t *testing.T) {
+	w, alpha, beta := newPair(t)
+	w.must("beta", "CREATE ROLE desk")
+	w.must("beta", "CREATE ROLE former")
+	beta.must("CREATE ROLE here", alpha)
+	w.must("beta", "DROP ROLE former")
+	for _, step := range []struct{ text, want string }{
+		{"ALTER ROLE desk NOLOGIN", "0A000"},
+		{"ALTER ROLE desk RESET may_approve", "0A000"},
+		{"DROP ROLE here, desk", "0A000"},
+		{"CALL propose('ALTER ROLE alpha SET rows_per_minute = 1')", "0A000"},
+		{"CALL propose('DROP ROLE alpha')", "0A000"},
+		{"CALL propose('DROP ROLE alpha', at => '2027-03-01')", "0A000"},
+		{"CALL propose('ALTER ROLE alpha SET shares = 3')", ""},
+		{"ALTER ROLE here SET may_create = on", ""},
+		{"DROP ROLE here, former", ""},
+	} {
+		hash := beta.send(step.text)
+		w.settle(alpha, beta)
+		if got, done := alpha.results[hash]; !done || got != step.want {
+			t.Errorf("%s: SQLSTATE %q, want %q", step.text, got, step.want)
+		}
+	}
+}
+
 // A database hears of several changes at once, in which a later one must not hide the theft.
 func TestStolenKeyWithdrawsApprovals(t *testing.T) {
 	for _, then := range []string{"DROP ROLE desk", "ALTER ROLE desk RESET may_approve"} {
