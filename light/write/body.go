@@ -87,6 +87,7 @@ func (s *Sender) sign(ctx context.Context, jobs []*job, work uint64) (*body, err
 		return nil, err
 	}
 	b := &body{Tx: t, entry: entryOf(id, t), v: v}
+	b.entry.Database = databaseOf(v)
 	if err := s.checkAmbiguous(ctx, b); err != nil {
 		return nil, err
 	}
@@ -97,6 +98,14 @@ func (s *Sender) sign(ctx context.Context, jobs []*job, work uint64) (*body, err
 		j.Signed(b.signedTx())
 	}
 	return b, nil
+}
+
+// databaseOf returns the value of entry.Database for a state.
+func databaseOf(v light.Verified) string {
+	if db := v.Head().Database; db != nil {
+		return db.ChainID()
+	}
+	return ""
 }
 
 // checkAmbiguous rejects a batch while an earlier one with identical rows could still apply at the

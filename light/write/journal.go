@@ -35,6 +35,8 @@ type entry struct {
 	Body     api.Hex `json:"body"`
 	Laneless bool    `json:"laneless,omitempty"`
 	Batches  []batch `json:"batches,omitempty"`
+	// Database is the chain id of a private database. A later one of its name has the same journal.
+	Database string `json:"database,omitempty"`
 	// Ended is set, under journal.mu, once it can no longer apply. A later transaction can then leave
 	// the same record.
 	Ended bool `json:"ended,omitempty"`
@@ -196,7 +198,7 @@ func (j *journal) overlapping(e *entry) (out []*entry) {
 			a.First == b.First && a.Rows == b.Rows && bytes.Equal(a.Hash, b.Hash)
 	}
 	for _, o := range j.entries {
-		if !o.Ended && slices.ContainsFunc(o.Batches, func(b batch) bool {
+		if !o.Ended && o.Database == e.Database && slices.ContainsFunc(o.Batches, func(b batch) bool {
 			return slices.ContainsFunc(e.Batches, func(own batch) bool { return same(own, b) })
 		}) {
 			out = append(out, o)

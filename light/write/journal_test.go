@@ -44,6 +44,9 @@ func TestJournal(t *testing.T) {
 	if found := again.overlapping(next); len(found) != 2 {
 		t.Errorf("%d equal batches, want 2", len(found))
 	}
+	if found := again.overlapping(&entry{Batches: same, Database: "db-1"}); len(found) != 0 {
+		t.Errorf("%d equal batches in another database", len(found))
+	}
 	again.markEnded(again.byID(0)[0])
 	if found := again.overlapping(next); len(found) != 1 {
 		t.Errorf("%d equal batches after one has ended, want 1", len(found))

@@ -2,6 +2,7 @@ package write
 
 import (
 	"context"
+	"slices"
 	"sync"
 
 	"weir/app/tx"
@@ -70,6 +71,13 @@ func (s *Sender) ReleaseTxnID(id uint64) { s.issued.end(id, writepath.Aborted) }
 // the network's records.
 func (s *Sender) TxnStatus(ctx context.Context, id uint64) (string, error) {
 	signed := s.journal.byID(id)
+	if slices.ContainsFunc(signed, func(e *entry) bool { return e.Database != "" }) {
+		v, err := s.l.Verified(ctx, 0)
+		if err != nil {
+			return "", err
+		}
+		signed = slices.DeleteFunc(signed, func(e *entry) bool { return e.Database != databaseOf(v) })
+	}
 	if len(signed) == 0 {
 		return s.issued.of(id), nil
 	}
