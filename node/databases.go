@@ -24,6 +24,7 @@ import (
 	"weir/node/config"
 	"weir/node/home"
 	"weir/node/private"
+	"weir/node/replication"
 	"weir/node/session"
 	"weir/protocol/feature"
 )
@@ -60,7 +61,7 @@ func newDatabases(shared *assembly, granted *atomic.Int64) *databases {
 }
 
 // DatabasesFolder returns the folder that has one for each private database of a home, named by
-// its id. All of it can be derived again from the network's state and the database keys.
+// its id. All but publications and slots can be derived again from the network and the keys.
 func DatabasesFolder(dir string) string { return filepath.Join(home.Data(dir), "databases") }
 
 // Snapshot implements private.Network.
@@ -227,9 +228,20 @@ func (d *databases) start(ctx context.Context, def *registry.Database) {
 		}
 		db.opts.Log.Warn("the database starts again from its snapshot", "reason", err)
 		db.close()
-		d.stop(db, os.RemoveAll(db.folder))
+		d.stop(db, removeDerived(db.folder))
 		d.outdated.Store(true)
 	})
+}
+
+// removeDerived deletes what the folder of a database has, except its publications and slots.
+func removeDerived(folder string) error {
+	entries, err := os.ReadDir(folder)
+	for _, e := range entries {
+		if e.Name() != replication.FileName {
+			err = errors.Join(err, os.RemoveAll(filepath.Join(folder, e.Name())))
+		}
+	}
+	return err
 }
 
 // stop closes a database. The others and the network go on.
