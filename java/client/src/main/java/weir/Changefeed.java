@@ -41,8 +41,9 @@ public final class Changefeed {
    * @param shape a digest of the columns, which must remain the same
    */
   private record Cursor(int relation, long from, long to, byte[] next, String shape, List<String> columns) {
-    private static final Pattern TEXT =
-        Pattern.compile("(\\d{1,9})-(\\d{1,18})-(\\d{1,18})-((?:\\p{XDigit}{2})*+)-(\\p{XDigit}{16})-(\\d{1,4})");
+    /** The last part is the history of a private database. */
+    private static final Pattern TEXT = Pattern.compile(
+        "(\\d{1,9})-(\\d{1,18})-(\\d{1,18})-((?:\\p{XDigit}{2})*+)-(\\p{XDigit}{16})-(\\d{1,4})(|-\\p{XDigit}{16})");
 
     @Override
     public String toString() {
@@ -65,6 +66,8 @@ public final class Changefeed {
   private final String name;
   private final long until;
   private final boolean coalesce;
+  /** What follows the text of each cursor. */
+  private final String suffix;
   private Cursor cursor;
   /** The relation at cursor.from and at cursor.to, or null if it has not been opened yet. */
   private Side older;
@@ -83,6 +86,12 @@ public final class Changefeed {
       throw new WeirException("22023", "the cursor is invalid", "Pass the unchanged cursor of a page.");
     }
     State state = network.newest();
+    String history = network.headers().history();
+    suffix = history.isEmpty() ? "" : "-" + history;
+    if (b.cursor != null && !stored.group(7).equals(suffix)) {
+      throw new SchemaChangedException("the cursor is from another database, or from before this one was created "
+          + "again or recovered", START_AGAIN);
+    }
     state = until < state.height() ? network.headers().at(until) : state;
     Catalog.Relation relation = network.read(state, name, catalog -> network.find(catalog, name));
     List<String> names = b.columns.isEmpty() ? relation.definition().visible().stream()
@@ -133,7 +142,7 @@ public final class Changefeed {
       newer = null;
     }
     return Optional.of(new Changes(changes, height, snapshot, next == null, next == null ? side.watermark : null,
-        side.source.warnings(), cursor.toString()));
+        side.source.warnings(), cursor + suffix));
   }
 
   /** Chooses the next height, and opens the relation there. */

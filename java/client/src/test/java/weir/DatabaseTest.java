@@ -1,5 +1,6 @@
 package weir;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,10 +11,12 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
+import weir.error.SchemaChangedException;
 import weir.error.VerificationException;
 import weir.error.WeirException;
 
@@ -45,8 +48,37 @@ class DatabaseTest extends NetworkTest {
       String message = assertThrows(VerificationException.class, () -> ProofFile.verify(file, other, "t")).getMessage();
       assertTrue(message.contains("from the private database ab"), message);
     }
+    // These files have the validators of the real one, so they verify the same headers.
+    String real = Files.readString(network.genesis());
+    ProofFile.verify(file, Trust.genesis(successor(real, successor(real, real)).getBytes(UTF_8)).database("ab"), "t");
+    Trust unrelated = Trust.genesis(successor(real, real + " ").getBytes(UTF_8)).database("ab");
+    assertThrows(VerificationException.class, () -> ProofFile.verify(file, unrelated, "t"));
     refused(WeirException.class, "22023", "several", () -> network.builder(url + "/db/ab").database("cd").build());
     passesOverARelay(url);
+  }
+
+  private static String successor(String template, String of) {
+    return template.replaceFirst("\"app_state\": *\\{",
+        "$0\"predecessor\": {\"genesis\": \"" + Base64.getEncoder().encodeToString(of.getBytes(UTF_8)) + "\"},");
+  }
+
+  @Test
+  void cursorStaysWithItsDatabase() throws Exception {
+    String cursor = null;
+    for (String statement : List.of("CREATE DATABASE again", "DROP DATABASE again", "CREATE DATABASE again")) {
+      network.weir("sql", "--node", network.urls.get(0), "--key", network.keyFile().toString(), "-c", statement);
+      if (statement.startsWith("DROP")) {
+        continue;
+      }
+      try (Client again = network.builder().database("again").build()) {
+        again.execute("CREATE STREAM s (k int)");
+        if (cursor != null) {
+          assertThrows(SchemaChangedException.class, again.changes("s").resume(cursor)::open);
+        }
+        cursor = again.changes("s").snapshot().open().poll().orElseThrow().cursor();
+        again.changes("s").resume(cursor).open();
+      }
+    }
   }
 
   /** The first node claims to be a member's, with the proof of the real one. */

@@ -316,7 +316,7 @@ class VectorsTest {
         Stream.of(signed.header().hash(), signed.votes().get(0).message(), set.hash()).map(Bytes::hex).toList());
     JsonObject grown = all.getAsJsonObject("Consistency");
     Trust trust = new Trust(new Root(0, unhex(text(grown.get("Root")).substring(8)), Instant.EPOCH,
-        new Root.Genesis("weir-test", 1, set)));
+        new Root.Genesis("weir-test", 1, set, null)));
     int checked = 0;
     Iterator<String> asked = List.of("totals", "totals", "totals", "events", "events_rejected", "totals").iterator();
     for (JsonObject v : objects(all.get("Evidence"))) {

@@ -34,6 +34,12 @@ public record Certificate(Chain network, byte[] record, byte[] units, byte[] key
       return new Epoch(in.u32(), in.u32(), in.shortText(), in.take(32), in.i64(), in.i64(), in.i64(),
           in.list(1, MAX_MEMBERS, () -> new Member(in.shortText(), in.take(32), in.bool())));
     }
+
+    /** Reports whether the database was created in the network of a genesis file, or in a predecessor. */
+    boolean belongsTo(Root file) {
+      return file != null && (Arrays.equals(hash, Bytes.sha256(Bytes.utf8("weir/database/1"), file.hash(),
+          new Out().u32(id).finish(), Bytes.utf8(name))) || belongsTo(file.genesis().predecessor()));
+    }
   }
 
   static Certificate read(In in) {
@@ -55,8 +61,7 @@ public record Certificate(Chain network, byte[] record, byte[] units, byte[] key
     byte[] roles = Trees.verifyUnits(units, top.appHash()).apply(Range.unit(Range.ROLES));
     byte[] proven = Trees.verifyKey(key, roles, new Out().u8(EPOCH_KEY).u32(epoch.id).u32(epoch.number).finish());
     PROOF.require(Arrays.equals(proven, record), "the network does not prove the members of the database");
-    CHAIN.require(root.genesis() == null || Arrays.equals(epoch.hash, Bytes.sha256(Bytes.utf8("weir/database/1"),
-        root.hash(), new Out().u32(epoch.id).finish(), Bytes.utf8(epoch.name))),
+    CHAIN.require(root.genesis() == null || epoch.belongsTo(root),
         "the database was not created in the network of the trusted genesis file");
     return epoch;
   }

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.IntStream;
+import weir.codec.Bytes;
 import weir.codec.In;
 import weir.error.NodeException;
 import weir.error.RejectedException;
@@ -63,6 +64,15 @@ public final class LightClient {
     LightClient database = new LightClient(addressed, named, this, maxAge, trustPeriod, clock);
     addressed.requireMembers(database::verifyMembership);
     return database;
+  }
+
+  /**
+   * Identifies the blocks of a private database, and is empty for the shared one. Its name can be taken again, and a
+   * successor network may have lost its last blocks.
+   */
+  public String history() {
+    return network == null ? "" : Bytes.hex(Bytes.head(Bytes.sha256(Bytes.utf8(network.known().header().chainId()),
+        Bytes.utf8(known().header().chainId())), 8));
   }
 
   /** Verifies a node's proof that its address is that of a member or an observer. */

@@ -31,8 +31,9 @@ public record Root(long height, byte[] hash, Instant since, Genesis genesis, Str
    * @param chainId the name of the network
    * @param initialHeight the height of the first block
    * @param validators the first set
+   * @param predecessor the genesis file of the network that this one continues, or null
    */
-  public record Genesis(String chainId, long initialHeight, Validators validators) {}
+  public record Genesis(String chainId, long initialHeight, Validators validators, Root predecessor) {}
 
   static Root of(Header header) {
     return new Root(header.height(), header.hash(), header.time(), null);
@@ -45,8 +46,11 @@ public record Root(long height, byte[] hash, Instant since, Genesis genesis, Str
         .map(entry -> member((Map<?, ?>) entry)).sorted(Validators.ORDER).toList());
     long initial = document.get("initial_height") instanceof String text ? Long.parseLong(text) : 1;
     Instant time = OffsetDateTime.parse((String) document.get("genesis_time")).toInstant();
+    Root predecessor = document.get("app_state") instanceof Map<?, ?> state
+        && state.get("predecessor") instanceof Map<?, ?> earlier
+        ? ofGenesis(Base64.getDecoder().decode((String) earlier.get("genesis"))) : null;
     return new Root(0, Bytes.sha256(file), time,
-        new Genesis(((String) document.get("chain_id")).toString(), Math.max(initial, 1), validators));
+        new Genesis(((String) document.get("chain_id")).toString(), Math.max(initial, 1), validators, predecessor));
   }
 
   private static Validators.Member member(Map<?, ?> entry) {
