@@ -62,7 +62,7 @@ func (d *httpBackend) Status(ctx context.Context) (*api.Status, error) {
 		Disk: []api.DiskPart{}, SessionsPort: d.PG, OriginHash: d.origin(),
 	}
 	if db := s.Head().Database; db != nil {
-		st.GenesisHash, st.OriginHash = db.Hash[:], nil
+		st.GenesisHash, st.OriginHash, st.Network = db.Hash[:], nil, s.Head().Network
 	}
 	return st, nil
 }

@@ -130,6 +130,9 @@ func (b *backend) Status(ctx context.Context) (*api.Status, error) {
 		Version: Version, CheckpointHeight: b.app.Durable(), SessionsPort: b.pg,
 		RoundTripSeconds: b.chain.RoundTrip().Seconds(), OriginHash: b.origin, Signer: b.chain.Signer(),
 	}
+	if db := b.prover.Database; db != nil {
+		out.Network = db.Network.Domain.ChainID
+	}
 	var peers []consensus.Peer
 	out.NodeID, peers = b.chain.Connections()
 	for _, p := range peers {

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
 	"time"
@@ -166,6 +167,8 @@ type Status struct {
 	BlockTime   time.Time `json:"block_time"`
 	// OriginHash is set by a successor network: the genesis hash of its oldest predecessor.
 	OriginHash Hex `json:"origin_hash,omitempty"`
+	// Network is set by a private database: the chain id of its network.
+	Network string `json:"network,omitempty"`
 	// Header is HEIGHT:HASH of the newest header, which a node that joins or a verifier can trust.
 	Header     string `json:"header,omitempty"`
 	Validator  Hex    `json:"validator"` // consensus address of this node's key
@@ -202,6 +205,16 @@ type Status struct {
 	ViewState *ViewState `json:"view_state,omitempty"`
 	// Signer is there if the node's validator key is in a remote signer.
 	Signer *Signer `json:"signer,omitempty"`
+}
+
+// History identifies the blocks in which heights count. For a network that is its genesis hash. A
+// private database keeps its own in a successor network, which may have lost its last blocks.
+func (s *Status) History() Hex {
+	if s.Network == "" {
+		return s.GenesisHash
+	}
+	hash := sha256.Sum256(append([]byte(s.Network), s.GenesisHash...))
+	return hash[:]
 }
 
 // Signer is the state of a node's remote signer.

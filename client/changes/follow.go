@@ -30,7 +30,7 @@ type Feed struct {
 	Relation, Query string
 	From            Position
 	UpTo            int64 // the last height to deliver; 0 for no end
-	// Network is the genesis hash of the network to follow; if it is empty, any network is accepted.
+	// Network is api.Status.History of the network to follow; if it is empty, any is accepted.
 	// It guards against a node that was reinitialised and has different blocks at the same heights.
 	// The feed of a private database stays with the first that it finds, since names can be reused.
 	Network api.Hex
@@ -227,9 +227,9 @@ func (w *follower) once(ctx context.Context) (progressed bool, err error) {
 			return false, err
 		}
 		if w.feed.Network == nil {
-			w.feed.Network = now.GenesisHash
+			w.feed.Network = now.History()
 		}
-		if !bytes.Equal(now.GenesisHash, w.feed.Network) {
+		if !bytes.Equal(now.History(), w.feed.Network) {
 			return false, &permanentError{ErrNetwork}
 		}
 	}

@@ -137,7 +137,7 @@ func (f *Follower) verifyCertified(ctx context.Context, b []byte, height int64) 
 		// Not wrapped: another node may have sent what failed.
 		return nil, errors.New("the certificate is not confirmed: " + err.Error())
 	}
-	h.Database = &c.Database
+	h.Database, h.Network = &c.Database, c.Network.Final.Header.ChainID
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if len(f.heads) > 0 && f.heads[0].Database.Hash != h.Database.Hash {

@@ -24,6 +24,7 @@ type Head struct {
 	Proposer  comet.Address
 	Witnesses int             // number of other nodes that confirmed the header
 	Database  *comet.Database // nil unless the header is of a private database
+	Network   string          // the chain id of that database's network
 }
 
 // State returns the height of the state that the header commits to.

@@ -3,6 +3,7 @@ package sink
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"weir/client/api"
@@ -10,11 +11,22 @@ import (
 )
 
 // origin identifies the relation or query and the network of a changefeed, as in "usage of plant
-// 3f2a9c0d41e8b57a". The suffix is the start of the genesis hash, which distinguishes a recreated
+// 3f2a9c0d41e8b57a". The suffix is the start of api.Status.History, which tells a recreated
 // network from its predecessor of the same name.
 func origin(of *api.Status, f changes.Feed) string {
 	what := cmp.Or(f.Relation, strings.Join(strings.Fields(f.Query), " "))
-	return fmt.Sprintf("%s of %s %.16s", what, of.ChainID, of.GenesisHash)
+	return fmt.Sprintf("%s of %s %.16s", what, of.ChainID, of.History())
+}
+
+var databaseOrigin = regexp.MustCompile(`^.* of db-[0-9a-f]{32} ([0-9a-f]{16})(\n|$)`)
+
+// Database identifies the private database in whose blocks the position counts. It is empty for the
+// shared one.
+func (p Position) Database() string {
+	if m := databaseOrigin.FindStringSubmatch(p.Of); m != nil {
+		return m[1]
+	}
+	return ""
 }
 
 // checkOrigin rejects a target that holds changes from a different origin.

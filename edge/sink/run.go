@@ -187,14 +187,14 @@ func (r *run) resumed(ctx context.Context) changes.Feed {
 }
 
 // checkOrigin checks that the target's changes have the same origin as the changefeed, and returns
-// the network's genesis hash.
+// the value for changes.Feed.Network.
 func (r *run) checkOrigin(ctx context.Context) (api.Hex, error) {
 	now, err := r.client.Status(ctx)
 	if err != nil {
 		return nil, err
 	}
 	r.origin = origin(now, r.feed)
-	return now.GenesisHash, r.committed.checkOrigin(r.origin)
+	return now.History(), r.committed.checkOrigin(r.origin)
 }
 
 // prefetchEvents is the number of events that are buffered while the target is busy. A node sends

@@ -109,7 +109,7 @@ func (e *Exporter) Sync(ctx context.Context, height int64) (*Result, error) {
 	purge := old != nil && table.Snapshots[0].ID < erased // it may have the erased rows
 	switch {
 	case old == nil:
-	case !bytes.Equal(old.Genesis, s.Genesis):
+	case !bytes.Equal(old.Genesis, s.Genesis), old.network() != s.network():
 		return nil, fmt.Errorf("the table is from another network: %s", useNewLocation)
 	case old.Def.ID != s.Def.ID:
 		return nil, fmt.Errorf("the table holds another relation, %q with id %d: %s", old.Name(),

@@ -236,6 +236,15 @@ func (s *Snapshot) Database() *comet.Database {
 	return nil
 }
 
+// network returns the chain id of the network of a private database, or "". The database keeps its
+// hash in a successor, which may have lost its last blocks.
+func (s *Snapshot) network() string {
+	if c := s.headers.Chain.Certificate; c != nil {
+		return c.Network.Final.Header.ChainID
+	}
+	return ""
+}
+
 // checkProof proves the relation, and that the segments make up all of it.
 func (s *Snapshot) checkProof(trust *comet.Root, database string) error {
 	at, err := stateOf(s.headers, trust, database)

@@ -106,7 +106,7 @@ func (f *feed) follower(ctx context.Context, a feedArgs) (func() error, error) {
 	}
 	spec := changes.Feed{
 		Relation: text, From: changes.Position{Height: a.After, Snapshot: a.Snapshot},
-		UpTo: a.Until, Network: status.GenesisHash,
+		UpTo: a.Until, Network: status.History(),
 	}
 	if isQuery {
 		spec.Relation, spec.Query = "", text

@@ -44,7 +44,6 @@ func arrowReply(result fields, columns []value.Field, batches ...[]*value.Vec) (
 
 // describeScan returns the properties and the schema of a relation.
 func describeScan(r *scan.Relation, more fields) (reply, error) {
-	more["identity"] = fmt.Sprintf("%X/%d", r.Genesis, r.Def.ID)
 	more["name"], more["height"], more["root"] = r.Name(), r.Height, fmt.Sprintf("%X", r.Root)
 	more["stream"], more["first"], more["next"] = r.IsStream(), r.Retained().From, r.Retained().End
 	return arrowReply(more, r.Project(sparkSupports).Fields)
@@ -55,6 +54,7 @@ type scanner struct {
 	conn     *connection
 	relation *scan.Relation
 	since    *scan.Relation // if set, pieces have the changes since this state
+	network  string         // as in lightclient.Head
 }
 
 func (*scanner) close() {}
@@ -88,8 +88,10 @@ func (s *scanner) open(ctx context.Context, a scanArgs, _ []byte) (_ reply, err 
 				"and so duplicates them in a sink that appends.")
 		}
 	}
-	return describeScan(s.relation,
-		fields{"rows": s.relation.Estimate(), "notices": s.relation.Warnings})
+	return describeScan(s.relation, fields{
+		"rows": s.relation.Estimate(), "notices": s.relation.Warnings,
+		"identity": fmt.Sprintf("%s%X/%d", s.network, s.relation.Genesis, s.relation.Def.ID),
+	})
 }
 
 func (s *scanner) at(ctx context.Context, name string, height int64) (*scan.Relation, error) {
@@ -104,6 +106,7 @@ func (s *scanner) at(ctx context.Context, name string, height int64) (*scan.Rela
 	if err != nil {
 		return nil, err
 	}
+	s.network = head.Network
 	return scan.Open(ctx, s.conn.direct, name,
 		scan.State{Height: head.State(), AppHash: proof.Hash(head.Header.AppHash)})
 }

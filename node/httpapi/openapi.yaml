@@ -1046,6 +1046,7 @@ components:
         chain_id: { type: string }
         genesis_hash: { $ref: "#/components/schemas/Hex", description: "SHA-256 of the genesis file." }
         origin_hash: { $ref: "#/components/schemas/Hex", description: "In a successor network, the genesis hash of its oldest predecessor." }
+        network: { type: string, description: "In a private database, the chain id of its network." }
         height: { type: integer, description: "The last committed block." }
         app_hash: { $ref: "#/components/schemas/Hex" }
         block_time: { type: string, format: date-time }

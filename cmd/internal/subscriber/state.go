@@ -18,7 +18,7 @@ type state struct {
 	Format   string `json:"format"`             // of the output
 	Database string `json:"database,omitempty"` // private, in which Height counts
 	Height   int64  `json:"height"`             // 0 if the feed has not started
-	// Genesis tells the private database from a later one of its name. With --prove, Header does.
+	// Genesis is api.Status.History of the private database. With --prove, Header identifies it.
 	Genesis api.Hex `json:"genesis,omitempty"`
 	// Snapshot is set if the rows as of Height are still to be written.
 	Snapshot bool `json:"snapshot,omitempty"`

@@ -104,7 +104,7 @@ func (f *Subscription) follow(
 			if err != nil {
 				return err
 			}
-			s.Genesis = st.GenesisHash
+			s.Genesis = st.History()
 		}
 		feed.Network = s.Genesis
 	}

@@ -123,6 +123,9 @@ func (t *Target) send(ctx context.Context) error {
 		}
 	}
 	id := fmt.Sprintf("%s-%d-%d", t.name, t.body.last.Height, t.body.first)
+	if database := t.body.last.Database(); database != "" { // others have the same names and heights
+		id += "-" + database
+	}
 	if err := t.post(ctx, id, t.body.bytes()); err != nil {
 		return err
 	}

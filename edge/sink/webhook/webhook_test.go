@@ -14,6 +14,8 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -21,6 +23,8 @@ import (
 	"sync"
 	"testing"
 
+	"weir/client"
+	"weir/client/api"
 	"weir/client/changes"
 	"weir/edge/sink"
 	"weir/edge/sink/sinktest"
@@ -189,6 +193,44 @@ func TestForeign(t *testing.T) {
 	srv := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	defer srv.Close()
 	sinktest.Foreign(t, webhook.Open, "webhook:"+srv.URL, t.TempDir())
+}
+
+// Private databases have the same names and heights, and so has one in a successor network.
+func TestKeysDifferBetweenDatabases(t *testing.T) {
+	n, keys := feedtest.New(t, ddl), map[string]bool{}
+	feed := changes.Feed{Relation: "t", UpTo: n.Block(t, "", sinktest.Many(1)...)}
+	hook := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		keys[r.Header.Get("Idempotency-Key")] = true
+	}))
+	defer hook.Close()
+	address, _ := url.Parse(sinktest.Client(t, n).Node())
+	send := func(database int, network, dir string) error {
+		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path != api.PathStatus {
+				httputil.NewSingleHostReverseProxy(address).ServeHTTP(w, r)
+				return
+			}
+			fmt.Fprintf(w, `{"chain_id": "db-%032d", "genesis_hash": "%064[1]d", "network": %q,
+				"height": %d}`, database, network, feed.UpTo)
+		}))
+		defer node.Close()
+		c, _ := client.New(node.URL)
+		defer c.Close()
+		to, err := sinktest.Open(t.Context(), webhook.Open, "webhook:"+hook.URL, dir)
+		if err != nil {
+			return err
+		}
+		defer to.Close()
+		return sink.Run(t.Context(), c, feed, to, sink.Options{})
+	}
+	first := t.TempDir()
+	err := errors.Join(send(1, "n", first), send(2, "n", t.TempDir()), send(1, "n-2", t.TempDir()))
+	if err != nil || len(keys) != 3 {
+		t.Errorf("%v, %v", keys, err)
+	}
+	if err := send(1, "n-2", first); !strings.Contains(fmt.Sprint(err), "a target of their own") {
+		t.Errorf("resumed in a successor: %v", err)
+	}
 }
 
 // TestRequestChanges checks that a request has at most RequestChanges changes, however they were

@@ -200,7 +200,7 @@ func (s *session) identifyNetwork(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.slot = fmt.Sprintf("%s_%.8s", s.ownName(), status.GenesisHash)
+	s.slot = fmt.Sprintf("%s_%.8s", s.ownName(), status.History())
 	return nil
 }
 
