@@ -186,11 +186,13 @@ export class Connection {
       typeof source === "string"
         ? { relation: source }
         : { query: inline(source.query, source.params ?? []) };
-    yield* follow(transport, options, (cursor) =>
-      trusted
+    const network = this.#network;
+    yield* follow(transport, options, async function* (cursor) {
+      if (!trusted) await network.requireSameDatabase(options.signal);
+      yield* trusted
         ? trusted.changes(source as string, cursor, options)
-        : readChanges(transport, what, cursor, options),
-    ) as AsyncGenerator<ChangeBlock<R>, void>;
+        : readChanges(transport, what, cursor, options);
+    }) as AsyncGenerator<ChangeBlock<R>, void>;
   }
 
   /** Signs one or more statements as one transaction, and waits until it is committed. */

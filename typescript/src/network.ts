@@ -1,5 +1,5 @@
 import { fromHex, Kind, parseType } from "./codec/index.js";
-import { DatabaseError, isTransient } from "./errors.js";
+import { DatabaseError, isTransient, WeirError } from "./errors.js";
 import { inlineParameters } from "./parameters.js";
 import type { Transport } from "./transport.js";
 import { count, malformed } from "./transport.js";
@@ -18,6 +18,8 @@ export interface LaneHead {
 /** What a node says about its network. */
 export interface Status {
   domain: Domain;
+  /** Identifies the blocks in which heights count. */
+  history: string;
   height: number;
   /** In hexadecimal, after the block of that height. */
   appHash: string;
@@ -47,6 +49,7 @@ export async function readStatus(transport: Transport, signal?: AbortSignal): Pr
     throw malformed("the status is not that of a private database");
   return {
     domain: { chainId: status.chain_id, genesisHash: hash(status.genesis_hash, "genesis_hash") },
+    history: JSON.stringify([status.genesis_hash, status.network]),
     height: count(status.height, "height"),
     appHash: String(status.app_hash),
     protocol: count(status.protocol_version, "protocol_version"),
@@ -59,6 +62,7 @@ export class Network {
   /** The greatest height that the node has reported. It determines only when signatures expire. */
   height: number;
   protocol: number;
+  readonly #history: string;
 
   constructor(
     readonly transport: Transport,
@@ -69,6 +73,18 @@ export class Network {
     this.domain = trusted?.domain ?? status.domain;
     this.height = status.height;
     this.protocol = status.protocol;
+    this.#history = status.history;
+  }
+
+  /** Throws if the heights of a private database no longer count as they did on connecting. */
+  async requireSameDatabase(signal?: AbortSignal): Promise<void> {
+    if (!this.transport.database) return;
+    if ((await readStatus(this.transport, signal)).history === this.#history) return;
+    throw new WeirError(
+      "55000",
+      "the database has been dropped and created again, or its network has a successor",
+      { hint: "Connect again, start with a snapshot, and discard the rows that you have." },
+    );
   }
 
   async refresh(signal?: AbortSignal): Promise<void> {

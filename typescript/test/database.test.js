@@ -77,6 +77,39 @@ describe("private databases", () => {
     await assert.rejects(late.admit(), /too old/);
   });
 
+  test("a feed does not resume in a later database of the same name", async () => {
+    const create = () => {
+      node.weir("sql", "--key", "weir", "-c", "CREATE DATABASE again");
+      node.weir("sql", "-d", "again", "--key", "weir", "-c", "CREATE TABLE t (k int PRIMARY KEY)");
+    };
+    create();
+    const first = await connect(node.url, { database: "again" });
+    const feed = first.subscribe("t");
+    await feed.next();
+    await feed.return();
+    node.weir("sql", "--key", "weir", "-c", "DROP DATABASE again");
+    create();
+    await rejects(first.subscribe("t").next(), WeirError, "55000");
+  });
+
+  test("a database belongs to the successors of its network, and to no other", async () => {
+    const owner = await connect(`${node.url}/db/ab`, {
+      token: node.weir("token", "create", "--role", "weir"),
+    });
+    const file = await owner.prove("TABLE secret");
+    // These files have the validators of the real one, so they verify the same headers.
+    const real = Buffer.from(trust);
+    const later = (genesis) =>
+      Buffer.from(
+        JSON.stringify({
+          ...JSON.parse(real),
+          app_state: { predecessor: genesis && { genesis: genesis.toString("base64") } },
+        }),
+      );
+    assert.ok((await verifyProof(file, { trust: later(later(real)), database: "ab" })).attested);
+    await refused(verifyProof(file, { trust: later(later()), database: "ab" }));
+  });
+
   test("a missing or second name is refused", async () => {
     await rejects(connect(node.url, { database: undefined }), WeirError, "22023");
     await rejects(connect(`${node.url}/db/ab`, { database: "cd" }), WeirError, "22023");

@@ -90,8 +90,10 @@ export function verifyEpoch(
   const proven = record !== undefined && describe(decodeAll(record, readEpoch)) === describe(epoch);
   ensure(proven, "proof", "the network does not prove the members of the database");
   if (isGenesis(root)) {
-    const identity = new Writer().raw(toUtf8("weir/database/1")).raw(root.hash).u32(epoch.id);
-    const own = equal(sha256(identity.raw(toUtf8(epoch.name)).finish()), epoch.hash);
+    const own = [root.hash, ...root.predecessors].some((hash) => {
+      const identity = new Writer().raw(toUtf8("weir/database/1")).raw(hash).u32(epoch.id);
+      return equal(sha256(identity.raw(toUtf8(epoch.name)).finish()), epoch.hash);
+    });
     ensure(own, "chain", "the database was not created in the network of the trusted genesis file");
   }
 }

@@ -18,6 +18,8 @@ export type Trust = string | Uint8Array;
 export interface Genesis {
   /** The SHA-256 of the file. */
   hash: Uint8Array;
+  /** The hashes of the networks that a successor continues. */
+  predecessors: Uint8Array[];
   chainId: string;
   initialHeight: number;
   set: ValidatorSet;
@@ -73,11 +75,24 @@ function parseGenesis(bytes: Uint8Array): Genesis {
   wellFormed(Array.isArray(validators), "it names no validators");
   return {
     hash: sha256(bytes),
+    predecessors: predecessorsOf(document),
     chainId,
     initialHeight: Math.max(Number(initial), 1),
     set: validatorSet(validators.map(parseValidator).sort(compareValidators)),
     time: Date.parse(text(document, "genesis_time")) || 0,
   };
+}
+
+function predecessorsOf(document: JsonTree): Uint8Array[] {
+  const base64 = text(member(member(document, "app_state"), "predecessor"), "genesis");
+  if (base64 === "") return [];
+  wellFormed(/^[A-Za-z0-9+/]+={0,2}$/.test(base64) && base64.length % 4 === 0, "a bad predecessor");
+  const { hash, predecessors } = parseGenesis(fromBase64(base64));
+  return [hash, ...predecessors];
+}
+
+function fromBase64(base64: string): Uint8Array {
+  return Uint8Array.from(atob(base64), (c) => c.charCodeAt(0));
 }
 
 function parseValidator(entry: JsonTree): Validator {
@@ -91,10 +106,7 @@ function parseValidator(entry: JsonTree): Validator {
     text(key, "type") === "tendermint/PubKeyEd25519" && /^[A-Za-z0-9+/]{43}=$/.test(base64);
   wellFormed(isEd25519, "a validator has no Ed25519 key");
   wellFormed(/^\d{1,19}$/.test(power), "a validator has no voting power");
-  const validator = {
-    key: Uint8Array.from(atob(base64), (c) => c.charCodeAt(0)),
-    power: BigInt(power),
-  };
+  const validator = { key: fromBase64(base64), power: BigInt(power) };
   const matches = address === "" || address.toLowerCase() === toHex(addressOf(validator));
   wellFormed(matches, "the address of a validator does not match its key");
   return validator;
