@@ -6,6 +6,7 @@ import (
 	"weir/app/members"
 	"weir/app/tx"
 	"weir/app/units"
+	"weir/protocol/feature"
 )
 
 // Recover makes this the recovery block, which turns the last state of a chain into the genesis
@@ -20,6 +21,9 @@ func (b *blockMaintenance) Recover(
 	changes, err := s.Reseat(g, founders)
 	if err != nil {
 		return nil, err
+	}
+	if b.x.Rules.Supports(feature.PrivateDatabases) {
+		s.RenewEpochs(entryStreams{b})
 	}
 	s.Deltas(b.stage)
 	b.meta.Set(units.MetaChain, []byte(chainID))

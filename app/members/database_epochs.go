@@ -142,22 +142,46 @@ func (s *State) countVotes(d *registry.Database) (begun bool) {
 // updateEpoch begins or ends a database, or begins an epoch if its signers have changed.
 func (s *State) updateEpoch(d *registry.Database, streams Streams) {
 	r := s.registry()
+	if d.Epoch > 0 && slices.Equal(r.Epoch(d.ID, d.Epoch).Members, s.signersOf(d)) {
+		r.Put(d)
+		return
+	}
+	s.nextEpoch(d, s.Now, streams)
+}
+
+// recoverySkew is how many microseconds the last header of a database may be ahead of the last
+// block before a recovery. The next block, which is lost, was at least a millisecond later.
+const recoverySkew = 500
+
+// RenewEpochs begins an epoch of each database in a recovery block. The members may have signed
+// headers that follow from lost blocks, and no epoch of the successor must cover those.
+func (s *State) RenewEpochs(streams Streams) {
+	for _, d := range s.registry().Databases() {
+		if d.Epoch > 0 {
+			s.nextEpoch(d, s.Now+recoverySkew-comet.MaxSkew, streams)
+		}
+	}
+}
+
+func (s *State) signersOf(d *registry.Database) (list []comet.Member) {
+	for _, org := range d.All() {
+		signer, _ := s.registry().Signer(org)
+		list = append(list,
+			comet.Member{Org: org, Signer: signer, Observer: slices.Contains(d.Observers, org)})
+	}
+	return list
+}
+
+// nextEpoch ends the present epoch at a time, and begins another unless no members are left.
+func (s *State) nextEpoch(d *registry.Database, until int64, streams Streams) {
+	r := s.registry()
 	next := &comet.Database{
 		ID: d.ID, Epoch: d.Epoch + 1, Name: d.Name, Height: s.Height, Since: s.Now,
-		Hash: comet.DatabaseHash(s.Domain().GenesisHash, d.ID, d.Name),
-	}
-	for _, org := range d.All() {
-		signer, _ := r.Signer(org)
-		next.Members = append(next.Members,
-			comet.Member{Org: org, Signer: signer, Observer: slices.Contains(d.Observers, org)})
+		Hash: comet.DatabaseHash(s.Domain().GenesisHash, d.ID, d.Name), Members: s.signersOf(d),
 	}
 	if d.Epoch > 0 {
 		last := r.Epoch(d.ID, d.Epoch)
-		if slices.Equal(last.Members, next.Members) {
-			r.Put(d)
-			return
-		}
-		last.Until, next.Hash = s.Now, last.Hash // a recovery changes the network's hash
+		last.Until, next.Hash = until, last.Hash // a recovery changes the network's hash
 		r.PutEpoch(last)
 		for _, m := range last.Members {
 			s.mustSucceed(rejection(auth.RevokeGrant(s.Auth, d.Stream, m.Org, auth.Insert)))

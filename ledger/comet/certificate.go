@@ -12,9 +12,9 @@ import (
 const (
 	// The unit that has the records of epochs, and the first byte of their keys. See package auth.
 	epochUnit, epochKind = 0x02, 0x40
-	// maxSkew is how many microseconds the time of a database may be ahead of the network's. It
+	// MaxSkew is how many microseconds the time of a database may be ahead of the network's. It
 	// advances by one in each block.
-	maxSkew = 1_000_000
+	MaxSkew = 1_000_000
 	// maxPath bounds the two Merkle proofs of a certificate, in bytes.
 	maxPath = 1 << 20
 )
@@ -49,7 +49,7 @@ func (c *Certificate) verify(network *Root, h *Header) (*Root, []Relied, error) 
 	if until == 0 {
 		until = top.Time.Micros()
 	}
-	if at := h.Time.Micros(); at < d.Since || at > until+maxSkew {
+	if at := h.Time.Micros(); at < d.Since || at > until+MaxSkew {
 		return nil, nil, refusal.New(refusal.Set,
 			"the network does not prove who signed for the database at the time of header %d", h.Height)
 	}

@@ -47,12 +47,13 @@ func DatabaseHash(network Hash, id uint32, name string) Hash {
 // ChainID returns the chain id of the database's headers and transactions.
 func (d *Database) ChainID() string { return "db-" + hex.EncodeToString(d.Hash[:16]) }
 
-// Set returns the signers as a validator set, in which all have the same power.
+// Set returns the signers as a validator set, in which all have the same power. That is the epoch's
+// height, so that a header, which has the hash of its set, is valid in no other epoch.
 func (d *Database) Set() Set {
 	var order []*Validator
 	for _, m := range d.Members {
 		if !m.Observer {
-			order = append(order, &Validator{Key: m.Signer, Power: 1})
+			order = append(order, &Validator{Key: m.Signer, Power: d.Height})
 		}
 	}
 	slices.SortStableFunc(order, compareValidators)

@@ -95,18 +95,18 @@ func TestVotesOnADatabase(t *testing.T) {
 func TestAbsentMemberKeepsItsPlace(t *testing.T) {
 	readmit := fmt.Sprintf("CREATE ROLE delta ADMIN '%x'", sliceOf(publicOf("delta")))
 	for proposal, want := range map[string]string{
-		readmit:                             "3 [alpha delta] []",
-		"DROP ROLE delta":                   "4 [alpha] []",
-		"ALTER DATABASE db MEMBERS 'alpha'": "4 [alpha] []",
+		readmit:                             "4 [alpha delta] []",
+		"DROP ROLE delta":                   "5 [alpha] []",
+		"ALTER DATABASE db MEMBERS 'alpha'": "5 [alpha] []",
 	} {
 		w := newDatabase(t, "MEMBERS 'alpha, beta, delta'", "alpha", "beta", "delta")
 		w.foundSuccessor()
 		for _, step := range []struct{ signer, text, want string }{
-			{"alpha", (&Secret{1}).Identity("alpha").Registration(), "2 [alpha beta delta] []"},
-			{"alpha", "DROP DATABASE db", "2 [alpha beta delta] []"},
+			{"alpha", (&Secret{1}).Identity("alpha").Registration(), "3 [alpha beta delta] []"},
+			{"alpha", "DROP DATABASE db", "3 [alpha beta delta] []"},
 			{"gamma", "CREATE DATABASE other MEMBERS 'gamma, delta'", "42704"},
-			{"beta", "ALTER DATABASE db MEMBERS 'alpha, delta'", "3 [alpha delta] []"},
-			{"alpha", "CALL propose($$" + proposal + "$$)", "3 [alpha delta] []"},
+			{"beta", "ALTER DATABASE db MEMBERS 'alpha, delta'", "4 [alpha delta] []"},
+			{"alpha", "CALL propose($$" + proposal + "$$)", "4 [alpha delta] []"},
 			{"beta", "CALL vote(1, true)", ""},
 		} {
 			if got := w.outcome(step.signer, step.text); step.want != "" && got != step.want {

@@ -5,6 +5,8 @@ import (
 	"log/slog"
 	"maps"
 	"slices"
+	"testing"
+	"time"
 
 	cmted25519 "github.com/cometbft/cometbft/crypto/ed25519"
 	cmtjson "github.com/cometbft/cometbft/libs/json"
@@ -106,4 +108,38 @@ func (s *simulation) checkProofs() {
 	s.compare("the adjustments of "+r.Period, adjustments, s.settled[r.Period])
 	s.counts["statements"]++
 	s.counts["adjustments in statements"] += len(adjustments)
+}
+
+// All members have signed the headers that a recovery abandons, so one of them could present these
+// with a certificate of the successor.
+func TestSuccessorCertifiesNoLostHeader(t *testing.T) {
+	newest := func(p *peer) comet.Chain {
+		p.w.block(0)
+		return must(p.prover().Way(t.Context(), p.at.Newest, 0)).Chain
+	}
+	w, alpha, beta := newPair(t)
+	w.foundSuccessor()
+	w.block(time.Hour)
+	w.settle(alpha, beta)
+	before := newest(alpha)
+	alpha.must("INSERT INTO alpha.t VALUES (1)", beta)
+	g := must(comet.ParseGenesis(networkGenesis()))
+	g.ChainID, g.Hash = w.domain.ChainID, w.domain.GenesisHash
+
+	_, lostAlpha, lostBeta := newPair(t) // the same network, up to the recovery
+	before.Final = newest(lostAlpha).Final
+	for _, pause := range []time.Duration{0, time.Minute} {
+		lostAlpha.w.now = lostAlpha.w.now.Add(pause)
+		lostAlpha.must("INSERT INTO alpha.t VALUES (2)", lostBeta)
+		lost := newest(lostAlpha).Final
+		for _, c := range []comet.Chain{before, newest(alpha)} {
+			if _, err := c.VerifyDatabase(&comet.Root{Genesis: g}); err != nil {
+				t.Fatal(err)
+			}
+			c.Final = lost
+			if _, err := c.VerifyDatabase(&comet.Root{Genesis: g}); err == nil {
+				t.Errorf("after %v, epoch %d covers a lost header", pause, c.Certificate.Database.Epoch)
+			}
+		}
+	}
 }

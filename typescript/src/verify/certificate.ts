@@ -112,6 +112,7 @@ export async function verifyCertified(
   const dated = time >= epoch.since && time <= until + MAX_SKEW;
   ensure(dated, "chain", `the network does not prove who signed header ${final.header.height}`);
   ensure(final.header.chainId === chainIdOf(epoch.hash), "chain", "the header has another chain id");
-  const signers = epoch.members.filter((m) => !m.observer).map(({ key }) => ({ key, power: 1n }));
+  const power = epoch.height; // binds the header to its epoch
+  const signers = epoch.members.filter((m) => !m.observer).map(({ key }) => ({ key, power }));
   await verifyCommit(final, validatorSet(signers.sort(compareValidators)));
 }

@@ -87,7 +87,7 @@ public record Certificate(Chain network, byte[] record, byte[] units, byte[] key
         "the network does not prove who signed for the database at the time of the header");
     CHAIN.require(signed.header().chainId().equals(chainId(epoch.hash)), "the header is another database's");
     Validators signers = Validators.of(epoch.members.stream().filter(m -> !m.observer)
-        .map(m -> new Validators.Member(m.key, 1)).sorted(Validators.ORDER).toList());
+        .map(m -> new Validators.Member(m.key, epoch.height)).sorted(Validators.ORDER).toList());
     signed.verify(signers, signers);
   }
 
