@@ -1,6 +1,7 @@
 package private
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"maps"
@@ -227,8 +228,10 @@ func (s *simulation) follow(snap *app.Snapshot, c *app.Committed) {
 			s.t.Fatalf("block %d has closed %s before its end", c.Height, day)
 		}
 		s.counts["closings"]++
-		s.settled[day] = s.adjustments()
-		s.closed[day] = s.due(func(d string) bool { return d == day })
+		approved := s.billing // a closing does not wait for the view to switch
+		approved.factor = cmp.Or(s.next, s.factor)
+		s.settled[day] = approved.adjustments()
+		s.closed[day] = approved.due(func(d string) bool { return d == day })
 	}
 	if due := snap.Catalog.Find("clearing.due"); s.next != 0 &&
 		snap.Catalog.ByID(catalog.SuccessorOf(due.ID)) == nil {
