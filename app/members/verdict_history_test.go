@@ -87,6 +87,20 @@ const (
 	closeJanuary = "CALL close_period('bills', '2027-01-01')"
 )
 
+func TestHashCoversFormulasOfGeneratedColumns(t *testing.T) {
+	const price = "CREATE OR REPLACE FUNCTION price(n int) RETURNS int IMMUTABLE RETURN %d * n"
+	h := newJointHistory(t, 4, fmt.Sprintf(price, 2)+
+		"; CREATE TABLE fees (n int, eur int GENERATED ALWAYS AS (price(n)) STORED)")
+	pinned := h.hash("fees")
+	if h.upgrade(); h.hash("fees") != pinned {
+		t.Error("the upgrade has changed the hash")
+	}
+	h.agree(fmt.Sprintf(price, 999), "INSERT INTO fees VALUES (1)", fmt.Sprintf(price, 2))
+	if h.expect("fees", true); h.hash("fees") == pinned {
+		t.Error("the hash omits the formula that has computed a row")
+	}
+}
+
 func TestHashCoversWhatOnlyEarlierFormulasUse(t *testing.T) {
 	hashes := map[string]bool{}
 	for _, factor := range []string{"3", "999"} {

@@ -33,6 +33,12 @@ func Closes(view, table *catalog.Relation) bool {
 		slices.Contains(view.Inputs, table.ID)
 }
 
+// reachSource adds the view that closes d, if there is one, and so the source of its rows.
+func (r *rulesReader) reachSource(d *definition) {
+	d.closedBy = r.closingView(d)
+	r.reach(d.closedBy)
+}
+
 // closingView returns the id of a view that Closes d, if there is one. It prefers those among the
 // rules.
 func (r *rulesReader) closingView(d *definition) []uint32 {

@@ -54,6 +54,7 @@ func (r *rulesReader) follow(d *definition) {
 	}
 	r.followCopies(d, below)
 	r.followSources(d)
+	r.followGenerators(d)
 }
 
 // followCopies follows the functions and plain views of which a detached view keeps copies, as they

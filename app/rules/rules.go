@@ -94,7 +94,7 @@ type Extent int
 // The extents.
 const (
 	Definitions Extent = iota // the named objects, and all that they read or call
-	Sources                   // also the sources from which closed periods were copied
+	Sources                   // also the sources of closed periods, and what stored expressions call
 	Writers                   // also who can write the joint tables, which does not affect the hash
 )
 
@@ -119,10 +119,9 @@ func (e Extent) Read(named []uint32, read RangeReader) (*Rules, error) {
 	r.history, r.roles = r.systemTable("weir_definitions"), r.systemTable("weir_joint_roles")
 	r.reach(named)
 	for i := 0; i < len(r.found); i++ {
-		d := r.found[i]
-		d.closedBy = r.closingView(d)
-		r.reach(d.closedBy)
+		r.reachSource(r.found[i])
 	}
+	r.reachStored()
 	indirect := r.indirect()
 	r.followEarlier()
 	slices.SortFunc(r.found, func(a, b *definition) int { return cmp.Compare(a.id, b.id) })
@@ -151,7 +150,11 @@ type definition struct {
 	// history and detached are its rows of weir_definitions. changes are those of history that count.
 	history, detached, changes [][]value.Datum
 
-	closedBy []uint32 // the view that closes it now, if any
+	closedBy   []uint32 // the view that closes it now, if any
+	generators []uint32 // the functions that its generated columns call
+	// embedded is set for a function that only stored expressions reach, and of which they have a
+	// copy. The meaning of their relation covers it.
+	embedded bool
 	span     span
 	followed bool // past, and the spans of what it reads, reflect span
 	past     earlierFormulas
@@ -161,6 +164,9 @@ type definition struct {
 func (d *definition) meaning(indirect bool) (_ []byte, decides bool) {
 	if d.Former {
 		return d.formerMeaning()
+	}
+	if d.embedded {
+		return d.past.superseded, true
 	}
 	o := d.object
 	meaning := o.MeaningToReaders()

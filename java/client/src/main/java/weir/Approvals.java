@@ -41,6 +41,13 @@ record Approvals(CatalogObject object, boolean collective, List<Object[]> change
     return changes.isEmpty() ? 0 : Math.max(1, (Long) changes.get(0)[HEIGHT]);
   }
 
+  /** Returns the height from which the object has had its owner, or 0 if that is not recorded. */
+  long ownedSince() {
+    return changes.reversed().stream().filter(change -> !detaches(change))
+        .takeWhile(change -> object.owner().equals(change[OWNER]))
+        .mapToLong(change -> Math.max(1, (Long) change[HEIGHT])).min().orElse(0);
+  }
+
   /** Returns the name under which a script has created the object, or "". */
   String scriptedName() {
     return changes.isEmpty() || changes.get(0)[PROPOSAL] == null ? "" : (String) changes.get(0)[NAME];

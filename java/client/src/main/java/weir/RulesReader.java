@@ -15,6 +15,7 @@ import weir.codec.CatalogObject;
 import weir.codec.Definition;
 import weir.codec.Keys;
 import weir.codec.Out;
+import weir.codec.Routine;
 import weir.error.UnsupportedException;
 import weir.proof.Catalog;
 import weir.proof.Range;
@@ -38,6 +39,10 @@ final class RulesReader {
   /** The closing view of each table that has one. */
   private final Map<Integer, Integer> closers = new HashMap<>();
   private final Map<Integer, Approvals.Result> pasts = new HashMap<>();
+  /** The functions that only stored expressions reach, and of which those have a copy. */
+  private final Set<Integer> embedded = new HashSet<>();
+  /** The functions of the generated columns of each agreed table or stream. */
+  private final Map<Integer, List<Integer>> generators = new HashMap<>();
   private final Set<String> gaps = new LinkedHashSet<>();
 
   RulesReader(Catalog catalog, Collection<Integer> named, long protocol) {
@@ -46,13 +51,10 @@ final class RulesReader {
     roles = systemTable("weir_joint_roles");
     reach(named);
     for (int i = 0; i < found.size(); i++) {
-      CatalogObject o = found.get(i);
-      if (protocol >= EXTENDED) {
-        reachSource(o);
-      }
-      if (closingView(o) != null) {
-        closers.put(o.id(), closingView(o).id());
-      }
+      findCloser(found.get(i), protocol);
+    }
+    if (protocol >= EXTENDED) {
+      reachStored();
     }
     found.sort((a, b) -> Integer.compare(a.id(), b.id()));
     Map<Integer, Long> since = copiedSince();
@@ -92,7 +94,7 @@ final class RulesReader {
       Approvals.Result past = pasts.get(o.id());
       // The network also gets what a member leaves behind, which no vote has approved.
       boolean agreed = isCollective(o) && !past.proposals().isEmpty();
-      meanings.raw(o.meaning(!agreed)).raw(Bytes.utf8(past.superseded()));
+      meanings.raw(embedded.contains(o.id()) ? Bytes.EMPTY : o.meaning(!agreed)).raw(Bytes.utf8(past.superseded()));
       boolean deciding = isDeciding(o, agreed, !indirect.contains(o.id()));
       if (!deciding && isDeciding(o, agreed, scanned.stream().anyMatch(id -> id == o.id()
           || parentOf(seen.get(id)) == o.id()))) {
@@ -127,6 +129,33 @@ final class RulesReader {
           .flatMap(role -> Approvals.texts(role[1]).stream()).toList());
       changes.put(o.id(), new Approvals(o, isCollective(o), rows(history, Kind.BIGINT, (long) o.id())));
       found.add(o);
+    }
+  }
+
+  /** Adds the functions that the generated columns, defaults and checks of agreed objects call. */
+  private void reachStored() {
+    for (int i = 0, first = found.size(); i < found.size(); i++) {
+      CatalogObject o = found.get(i);
+      if (i >= first) {
+        if (o instanceof Routine f && !f.isInterpreted()) {
+          embedded.add(o.id());
+        }
+        findCloser(o, EXTENDED);
+      }
+      if (o instanceof Definition d && (holdsRows(d) || d.kind() == Definition.TYPE) && isCollective(o)
+          && !changes.get(o.id()).since(0).proposals().isEmpty()) {
+        generators.put(o.id(), d.storedCalls(false));
+        reach(d.storedCalls(true));
+      }
+    }
+  }
+
+  private void findCloser(CatalogObject o, long protocol) {
+    if (protocol >= EXTENDED) {
+      reachSource(o);
+    }
+    if (closingView(o) != null) {
+      closers.put(o.id(), closingView(o).id());
     }
   }
 
@@ -204,6 +233,7 @@ final class RulesReader {
   /** Returns the objects whose earlier formulas live on in others, each with the height from which that is so. */
   private Map<Integer, Long> copiedSince() {
     Map<Integer, Long> since = new HashMap<>();
+    generators.forEach((table, ids) -> mark(since, ids, changes.get(table).ownedSince(), Approvals::isInlined));
     for (CatalogObject o : found) {
       if (closers.containsKey(o.id())) {
         mark(since, List.of(closers.get(o.id())), changes.get(o.id()).firstHeight(), below -> true);

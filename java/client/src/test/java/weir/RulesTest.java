@@ -30,10 +30,14 @@ class RulesTest extends NetworkTest {
     client.call("propose", """
         CREATE ROLE clearing JOINT (weir, beta);
         GRANT SELECT ON weir.sessions TO clearing;
-        CREATE DOMAIN price AS numeric(6,2) DEFAULT 1 CHECK (VALUE > 0);
+        CREATE FUNCTION positive(n numeric) RETURNS bool IMMUTABLE RETURN n > 0;
+        CREATE FUNCTION fee(n int) RETURNS int IMMUTABLE RETURN 2 * n;
+        CREATE FUNCTION usual() RETURNS int LANGUAGE plpgsql AS 'BEGIN DELETE FROM zone WHERE z < 0; RETURN NULL; END';
+        CREATE DOMAIN price AS numeric(6,2) DEFAULT 1 CHECK (positive(VALUE));
         CREATE TYPE pair AS (a int, b text);
         CREATE TABLE zone (z int PRIMARY KEY);
-        CREATE TABLE tariff (id serial PRIMARY KEY, rate price, note pair, z int REFERENCES zone);
+        CREATE TABLE tariff (id serial PRIMARY KEY, rate price, note pair, z int DEFAULT usual() REFERENCES zone,
+          fixed int GENERATED ALWAYS AS (fee(id)) STORED);
         INSERT INTO tariff (rate) VALUES (3);
         CREATE FUNCTION gross(n numeric, tags text[] DEFAULT '{}') RETURNS numeric RETURN n * 1.2;
         CREATE MATERIALIZED VIEW due AS
@@ -48,10 +52,12 @@ class RulesTest extends NetworkTest {
     await("bills_adjustments");
     client.call("propose", """
         CALL close_period('bills', '2027-01-02');
+        CREATE OR REPLACE FUNCTION fee(n int) RETURNS int IMMUTABLE RETURN 3 * n;
         CREATE OR REPLACE MATERIALIZED VIEW monthly AS
           SELECT date '2027-01-01' + id AS day, sum(2 * eur) AS eur FROM due GROUP BY 1""", "clearing");
     beta.call("vote", 3, true);
-    while (client.rules("clearing.bills").objects().stream().allMatch(rule -> rule.earlier().isEmpty())) {
+    while (client.rules("clearing.bills").objects().stream()
+        .noneMatch(rule -> rule.name().equals("monthly") && !rule.earlier().isEmpty())) {
       Thread.sleep(50);
     }
 
@@ -63,6 +69,8 @@ class RulesTest extends NetworkTest {
         .get();
     assertEquals(List.of("clearing", List.of("beta", "weir"), List.of(2L), List.of("beta", "weir")),
         List.of(due.owner(), due.members(), due.proposals(), due.approvers()));
+    assertEquals(List.of("positive 0", "fee 1", "usual 0"), client.rules("clearing.tariff").objects().stream()
+        .filter(r -> r.sql().contains("FUNCTION")).map(r -> r.name() + " " + r.earlier().size()).toList());
     AttestedAnswer own = client.prove("SELECT 2 * rate FROM clearing.tariff");
     assertTrue(own.computes());
     assertEquals(List.of("beta"), own.rules().objects().stream().flatMap(rule -> own.writers(rule).stream()).toList());

@@ -36,6 +36,7 @@ public final class Definition extends CatalogObject {
   private static final int FORMER_SHAPES = 16;
   private static final int NOT_VALID = 32;
   private static final int STORED = 3;
+  private static final String DEFAULT = "weir.default.";
   private static final Set<String> BOOKKEEPING = Set.of("history_since", "history_gap", "erased_height", "blinded",
       "weir.link.level", "weir.former_backlog_retention", "weir.states", "weir.hands_over", "weir.inherits");
 
@@ -123,6 +124,20 @@ public final class Definition extends CatalogObject {
 
   public static Definition decode(byte[] leaf) {
     return In.all(leaf, Definition::new);
+  }
+
+  /** Returns the functions that its generated columns call, and with all also its defaults and checks. */
+  public List<Integer> storedCalls(boolean all) {
+    List<Integer> ids = new ArrayList<>();
+    options.forEach((option, value) -> {
+      boolean isDefault = option.startsWith(DEFAULT);
+      if (all ? isDefault || option.startsWith("weir.check.")
+          : isDefault && generated.getOrDefault(Integer.valueOf(option.substring(DEFAULT.length())), 0) == STORED) {
+        In template = new In(Bytes.tail(value, 32));
+        ids.addAll(template.list(() -> first(template.u32(), template.list(template::bytes))));
+      }
+    });
+    return ids;
   }
 
   /** Returns its first argument. The others are read only to be skipped. */

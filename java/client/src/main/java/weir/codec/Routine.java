@@ -10,6 +10,7 @@ public final class Routine extends CatalogObject {
 
   /** The encoding from the arguments to the version of the function library. */
   private final byte[] content;
+  private boolean hasBody;
 
   private Routine(In in) {
     int format = in.u8();
@@ -24,7 +25,7 @@ public final class Routine extends CatalogObject {
       in.list(() -> readArgument(in, in.text()));
       readArgument(in, "");
       in.bool();
-      in.bytes();
+      hasBody = in.bytes().length > 0;
       in.varint();
     });
     in.take(format == 1 ? 0 : 4); // the schema
@@ -39,6 +40,11 @@ public final class Routine extends CatalogObject {
 
   public static Routine decode(byte[] leaf) {
     return In.all(leaf, Routine::new);
+  }
+
+  /** Reports whether a call needs a transaction to run in, so that no expression has a copy of it. */
+  public boolean isInterpreted() {
+    return !hasBody && options.containsKey("weir.routine");
   }
 
   private String readArgument(In in, String argument) {
