@@ -107,7 +107,7 @@ func (b *blockState) fill(id uint32) {
 			cost += max(work-reading.Left, work-reading.Bytes/engine.ViewUnitBytes)
 		}
 		b.applyWrites(writes)
-		b.recordView(&res.ViewResult)
+		b.recordView(&res.ViewResult, false)
 		b.x.Engine.Accept()
 		b.changed = true
 		chunk := int64(res.RowsUsed)

@@ -271,7 +271,7 @@ func (b *blockState) catchUp(def *catalog.Relation) bool {
 		return true
 	}
 	b.applyWrites(writes)
-	b.recordView(&res.ViewResult)
+	b.recordView(&res.ViewResult, false)
 	b.x.Engine.Accept()
 	if b.noteBacklog(id); res.Done {
 		b.caughtUp(def)

@@ -16,6 +16,7 @@ import (
 	"weir/protocol/legacy"
 	"weir/stream/batch"
 	"weir/stream/catalog"
+	"weir/stream/engine"
 )
 
 // LapseShare is the part of block_work, as a divisor, after which a block stops looking for scripts
@@ -59,21 +60,41 @@ func (b *blockState) contentsChanged(id uint32) bool {
 		b.rowsChanged(b.x.Catalog.HistoryOf(def).ID)
 }
 
-// viewChanged makes the scripts lapse that read a materialized view, unless the change follows from
-// rows that the script of a collective has written.
+// viewChanged makes the scripts lapse that read a materialized view. It takes one seek, which the
+// change of the view has paid for, and deletes each watch once, which its proposal has paid for.
 func (b *blockState) viewChanged(id uint32) {
-	defer func(budget *batch.Budget) { b.s.Budget = budget }(b.s.Budget)
-	b.s.Budget = nil // no transaction pays for the proposals of others
-	if b.x.Rules.Has(legacy.ScriptsWatchNames) || len(b.auth.Keys(auth.WatchPrefix(id))) == 0 {
+	if b.x.Rules.Has(legacy.ScriptsWatchNames) {
 		return
 	}
-	agreed := func(r *catalog.Relation) bool {
-		return b.lapses.agreed[r.ID] > 0 && len(b.segment[r.ID]) > 0
+	defer func(budget *batch.Budget) { b.s.Budget = budget }(b.s.Budget)
+	b.s.Budget = nil // no transaction pays for the proposals of others
+	joint.Context{Auth: b.auth}.RowsChanged(id)
+}
+
+// agreedViews returns those views of a step that have received what the script of a collective has
+// written, directly or through others. It visits each of their inputs once, and a view has paid for
+// an operator for each.
+func (b *blockState) agreedViews(ran []engine.ViewResult) map[uint32]bool {
+	if len(b.lapses.agreed) == 0 {
+		return nil
 	}
-	view := b.x.Catalog.ByID(id)
-	if view == nil || !slices.ContainsFunc(b.x.Catalog.SourcesBelow(view), agreed) {
-		joint.Context{Auth: b.auth}.RowsChanged(id)
+	var left []uint32
+	readers, agreed := map[uint32][]uint32{}, map[uint32]bool{}
+	for i := range ran {
+		for _, in := range b.relation(ran[i].ID).Inputs {
+			source := b.x.Catalog.Source(in).ID
+			readers[source] = append(readers[source], ran[i].ID)
+			if b.lapses.agreed[source] > 0 && len(b.segment[source]) > 0 {
+				left = append(left, ran[i].ID)
+			}
+		}
 	}
+	for ; len(left) > 0; left = left[1:] {
+		if id := left[0]; !agreed[id] {
+			agreed[id], left = true, append(left, readers[id]...)
+		}
+	}
+	return agreed
 }
 
 // agreedWrites returns how often the script has written to each table of its collectives.

@@ -52,9 +52,10 @@ func (b *blockState) flush() {
 	res, err := b.x.Engine.Step(seg)
 	invariant.Check(err == nil, "the engine refused a segment: %v", err)
 	var trees []ledger.Write
+	agreed := b.agreedViews(res.Views)
 	for i := range res.Views {
 		v := &res.Views[i]
-		if b.recordView(v); !v.Filling {
+		if b.recordView(v, agreed[v.ID]); !v.Filling {
 			b.charge(v, writes[v.ID].indexed)
 		}
 		trees = append(trees, writes[v.ID].trees...)

@@ -201,11 +201,13 @@ func (b *blockState) putDefinition(def *catalog.Relation) {
 	}
 }
 
-// recordView records all results of a view's step but its viewWrites.
-func (b *blockState) recordView(v *engine.ViewResult) {
+// recordView records all results of a view's step but its viewWrites. If it is among the
+// agreedViews, its changes make no script lapse.
+func (b *blockState) recordView(v *engine.ViewResult, agreed bool) {
 	if len(v.Changes) > 0 {
-		b.changes[v.ID] += len(v.Changes)
-		b.viewChanged(v.ID)
+		if b.changes[v.ID] += len(v.Changes); !agreed {
+			b.viewChanged(v.ID)
+		}
 	}
 	b.recordWatermark(v)
 	b.countLeftOut(v.ID, uint64(v.LeftOut))

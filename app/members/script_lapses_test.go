@@ -128,6 +128,38 @@ func TestScriptsWatchWhatTheyScan(t *testing.T) {
 	}
 }
 
+// What a script writes is no change of the views that receive it, whatever the order of their ids.
+func TestAgreedRowsPassThroughViews(t *testing.T) {
+	x := newLapseRun(t)
+	run := func(script string) {
+		x.finish(x.propose(script, false), false)
+		for range 10 {
+			x.Block(nil)
+		}
+	}
+	for _, script := range []string{
+		"CREATE MATERIALIZED VIEW top AS SELECT eur FROM prices",
+		"CREATE MATERIALIZED VIEW low AS SELECT eur FROM prices; " +
+			"CREATE MATERIALIZED VIEW middle AS SELECT eur FROM low",
+		"CREATE OR REPLACE MATERIALIZED VIEW top AS SELECT eur FROM middle",
+	} {
+		run(script)
+	}
+	for _, c := range []struct{ change, want string }{
+		{"UPDATE prices SET eur = 5", members.Passed},
+		{"ALTER MATERIALIZED VIEW low SUSPEND; UPDATE prices SET eur = 6; " +
+			"ALTER MATERIALIZED VIEW low RESUME FROM RETAINED", members.Lapsed},
+	} {
+		id := x.propose("INSERT INTO copy TABLE top", false)
+		if run(c.change); x.state(id) != members.Lapsed {
+			x.finish(id, false)
+		}
+		if x.state(id) != c.want {
+			t.Errorf("after %s, the script is %s", c.change, x.state(id))
+		}
+	}
+}
+
 func TestIncompleteTrialWatchesOnlyWhatItCouldRead(t *testing.T) {
 	const (
 		hidden, add = "INSERT INTO copy TABLE alpha.private; ", "INSERT INTO j.prices VALUES (1)"
