@@ -95,6 +95,12 @@ func (r *Request) Resolve(name string, relation func(name string) (*api.Relation
 	if err != nil || len(periods.Columns) == 0 {
 		return errors.Join(fmt.Errorf("%s is not a closing view", name), err)
 	}
+	isRules := func(c api.RelationColumn) bool { return c.Name == "rules" }
+	if !slices.ContainsFunc(periods.Columns[1:], isRules) {
+		return fmt.Errorf("%s is a closing view of protocol version 4, which has no statements. On "+
+			"version 5, call create_closing_view for it again in a script, which gives statements to the "+
+			"periods that are closed afterwards. %s", name, r.olderPeriods())
+	}
 	if r.Column = periods.Columns[0].Name; r.Amounts != nil {
 		return nil
 	}
@@ -105,6 +111,11 @@ func (r *Request) Resolve(name string, relation func(name string) (*api.Relation
 		}
 	}
 	return nil
+}
+
+// olderPeriods says what takes the place of a statement for a period that has recorded no rules.
+func (r *Request) olderPeriods() string {
+	return "For earlier periods, use weir prove on a query of " + r.table("_closed")
 }
 
 var numberTypes = []string{"smallint", "integer", "bigint", "numeric", "real", "double precision"}

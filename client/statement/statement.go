@@ -97,8 +97,8 @@ func Parse(r Request, origin Origin, rows [][]*string) (*Statement, error) {
 		}
 	}
 	if s.Closing.Height == 0 {
-		return nil, fmt.Errorf("the period %q of %s is not closed, or was closed before protocol "+
-			"version 5", r.Period, r.View)
+		return nil, fmt.Errorf("the period %q of %s is not closed, or was closed while that was a "+
+			"closing view of protocol version 4. %s", r.Period, r.View, r.olderPeriods())
 	}
 	return s, nil
 }

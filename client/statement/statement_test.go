@@ -5,7 +5,10 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"reflect"
+	"strings"
 	"testing"
+
+	"weir/client/api"
 )
 
 var request = Request{"j", "bills", "month", "2027-01-01", []string{"eur"}, []string{`pa"yer`}}
@@ -63,6 +66,15 @@ func TestPageAsMailedHasItsProof(t *testing.T) {
 	if !Is(mailed) || !bytes.Equal(Normalise(mailed), page(t)) || err != nil ||
 		string(proof) != "proof" || !reflect.DeepEqual(r, request) {
 		t.Errorf("%v, %q, %v", r, proof, err)
+	}
+}
+
+func TestClosingViewOfVersion4HasNoStatements(t *testing.T) {
+	err := new(Request).Resolve("j.bills", func(string) (*api.Relation, error) {
+		return &api.Relation{Columns: []api.RelationColumn{{Name: "month"}, {Name: "closed_at"}}}, nil
+	})
+	if !strings.Contains(fmt.Sprint(err), "call create_closing_view for it again") {
+		t.Error(err)
 	}
 }
 
