@@ -229,6 +229,12 @@ func (r *closingRun) settle(period string) *tx.Reject {
 	if rej != nil || count[0][0].I == 0 {
 		return rej
 	}
+	if c.Renewing() {
+		r.effects = append(r.effects, noticeEffect{SQLState: "01000", Message: txt.Sprintf(
+			"the adjustments stay open until a later closing, because %q is still being replaced",
+			r.s.Catalog().ByID(c.Open).Name)})
+		return nil
+	}
 	obstacle, open := r.copyable(c.Open), r.x.Relations[c.Open]
 	adjustments, large := c.Adjustments(obstacle == nil), false
 	if obstacle == nil && open != nil {
@@ -252,6 +258,13 @@ func (r *closingRun) settle(period string) *tx.Reject {
 	}
 	job := &periodCopy{table: c.Settled, source: open.Def, settles: true, only: keys}
 	return r.beginCopy(job, period)
+}
+
+// noticeEffect tells something to the signer of the transaction.
+type noticeEffect tx.Notice
+
+func (e noticeEffect) apply(b *blockState, _ int) tx.OpResult {
+	return tx.OpResult{Height: b.height, Notices: []tx.Notice{tx.Notice(e)}}
 }
 
 // completePeriods returns the rows of a query for periods that no failed row affects, or just that

@@ -14,7 +14,7 @@ import (
 
 // A closing view of version 4 works as before, until create_closing_view completes it.
 func TestClosingViewOfVersion4(t *testing.T) {
-	x := abcisim.NewScript(t, "version=4 orgs=(alpha, beta)")
+	x := abcisim.NewScript(t, "version=4 orgs=(alpha, beta)", "backfill_rows=1")
 	script := func(text string) string { return "CALL propose($$" + text + "$$, role => 'j')" }
 	vote := func(proposal int) {
 		x.SignAs("beta")
@@ -47,12 +47,18 @@ func TestClosingViewOfVersion4(t *testing.T) {
 	x.Command("blocks wait=4000", "")
 	expectText(t, x.Query("SELECT array_agg(month ORDER BY month) FROM j.bills_periods"), "{1,2,5}")
 
-	x.MustExec(script("CALL create_closing_view('bills', 'due', 'month'); " +
-		"CALL close_period('bills', '3'); GRANT SELECT ON bills_settled TO PUBLIC"))
+	// The old query of the adjustments is in effect until its replacement has caught up.
+	const amounts = "SELECT (SELECT sum(eur) FROM j.bills_settled), sum(eur) FROM j.bills_adjustments"
+	contains(t, x.Exec(script("CALL create_closing_view('bills', 'due', 'month'); "+
+		"CALL close_period('bills', '3'); GRANT SELECT ON bills_settled TO PUBLIC"), false), "stay open")
+	for range 20 {
+		expectText(t, x.Query(amounts), "NULL | 1")
+		x.Command("blocks", "")
+	}
 	contains(t, x.Exec(script("UPDATE bills_closed SET eur = 0"), false), "42809")
-	x.Command("blocks n=10", "")
+	x.MustExec(script("CALL close_period('bills', '4', true)"))
 	expectText(t, x.Query("SELECT *, (SELECT count(*) FROM j.bills_adjustments) FROM j.bills_settled"),
-		"0 | 1 | 1 | 3 | 0")
+		"0 | 1 | 1 | 4 | 0")
 }
 
 // The work of a statement does not depend on the rows of other parties or periods.

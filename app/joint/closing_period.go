@@ -79,6 +79,12 @@ func (c *Closing) findParts() *tx.Reject {
 	return nil
 }
 
+// Renewing reports whether the view of the open adjustments still has its query of protocol
+// version 4, which would go on showing those that are settled.
+func (c *Closing) Renewing() bool {
+	return !slices.Contains(c.view.part(adjustmentsSuffix).Inputs, c.Settled)
+}
+
 func (c *Closing) rows(period string) string {
 	return fmt.Sprintf("FROM %s WHERE %s = %s", qualified(c.view.cat, c.Source.Named()),
 		sqlquote.Ident(c.period.Name), sqlquote.Literal(period))
