@@ -101,6 +101,27 @@ func TestHashCoversFormulasOfGeneratedColumns(t *testing.T) {
 	}
 }
 
+// A script changes the columns of an input, but does not thereby make it a joint table.
+func TestRulesSurviveTheOwnerOfAnInput(t *testing.T) {
+	x := newLapseRun(t)
+	x.as("gamma", "CREATE TABLE meter (kwh int); GRANT SELECT ON meter TO PUBLIC")
+	x.finish(x.propose("CREATE MATERIALIZED VIEW used AS SELECT sum(kwh) FROM gamma.meter", false),
+		false)
+	x.as("alpha", "CALL propose('ALTER TABLE gamma.meter ADD note text', role => 'j')")
+	x.as("gamma", "CALL vote(3, true)")
+	x.SignAs("beta")
+	v, err := x.Verdict("TABLE j.used", verify.Demand{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	x.as("alpha", "CALL propose('DROP ROLE gamma')")
+	x.as("beta", "CALL vote(4, true)")
+	demand := verify.Demand{Hashes: []string{v.Rules.Hash}, ApprovedBy: []string{"beta"}}
+	if v, err = x.Verdict("TABLE j.used", demand); err != nil || !v.Rules.Objects[0].Network {
+		t.Errorf("%+v: %v", v, err)
+	}
+}
+
 func TestHashCoversWhatOnlyEarlierFormulasUse(t *testing.T) {
 	hashes := map[string]bool{}
 	for _, factor := range []string{"3", "999"} {

@@ -5,8 +5,6 @@ import (
 	"encoding/hex"
 	"math"
 	"slices"
-
-	"weir/stream/value"
 )
 
 // span says which part of an object's history can have computed rows of an answer.
@@ -163,11 +161,7 @@ func (r *rulesReader) rewind(d *definition) (reads []uint32, until int64) {
 // formerMeaning returns what a former object adds to the hash, and whether it decides the answer.
 // Dropping the object changes neither.
 func (d *definition) formerMeaning() (meaning []byte, decides bool) {
-	// A joint role that has been dropped is known by its scripts.
-	scripted := slices.ContainsFunc(d.changes, func(change []value.Datum) bool {
-		return !change[historyProposal].IsNull() && change[historyRole].S == d.Owner
-	})
-	if !d.Formula && !d.agreed() && !scripted {
+	if !d.Formula && !d.agreed() && !d.scriptedBy(d.Owner) {
 		return nil, false
 	}
 	if len(d.changes) > 0 {

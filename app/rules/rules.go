@@ -71,10 +71,6 @@ const UnknownKind = "unknown history of"
 // Collective reports whether the owner acts only by vote.
 func (r *Rule) Collective() bool { return r.Network || len(r.Members) > 0 }
 
-// agreed reports whether a collective owns the object by a vote. The network also gets what a
-// member abandons or leaves behind, which must not make a reader refuse the same rules.
-func (r *Rule) agreed() bool { return r.Collective() && len(r.Proposals) > 0 }
-
 // Overloads returns the ids of the functions among which the calls of a query were resolved.
 func Overloads(cat *catalog.Catalog, callable []catalog.Name) (ids []uint32) {
 	for _, name := range callable {
@@ -158,6 +154,25 @@ type definition struct {
 	span     span
 	followed bool // past, and the spans of what it reads, reflect span
 	past     earlierFormulas
+}
+
+// agreed reports whether a collective owns the object by a vote. The network also gets what a
+// member abandons or leaves behind, which must not make a reader refuse the same rules. The history
+// then ends with the previous owner, whose input a joint role's script may have changed.
+func (d *definition) agreed() bool {
+	if !d.Collective() || len(d.Proposals) == 0 {
+		return false
+	}
+	recorded := d.changes[len(d.changes)-1][historyOwner].S
+	return d.Former || recorded == d.Owner || d.scriptedBy(recorded)
+}
+
+// scriptedBy reports whether a script of a role has changed the object. A joint role that has been
+// dropped is known only by that.
+func (d *definition) scriptedBy(role string) bool {
+	return slices.ContainsFunc(d.changes, func(change []value.Datum) bool {
+		return !change[historyProposal].IsNull() && change[historyRole].S == role
+	})
 }
 
 // meaning returns what a definition adds to the hash, and whether it decides the answer.

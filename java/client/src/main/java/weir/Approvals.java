@@ -22,6 +22,7 @@ record Approvals(CatalogObject object, boolean collective, List<Object[]> change
   private static final int CHANGE = 7;
   private static final int TEXT = 8;
   private static final int MEANING = 9;
+  private static final int ROLE = 11;
   private static final int PROPOSAL = 12;
   private static final int APPROVERS = 13;
 
@@ -41,11 +42,24 @@ record Approvals(CatalogObject object, boolean collective, List<Object[]> change
     return changes.isEmpty() ? 0 : Math.max(1, (Long) changes.get(0)[HEIGHT]);
   }
 
+  /** Reports whether a collective owns the object by a vote, and not because a member has left it behind. */
+  boolean isAgreed() {
+    if (!collective || since(0).proposals().isEmpty()) {
+      return false;
+    }
+    Object recorded = changes.get(changes.size() - 1)[OWNER];
+    return recorded.equals(object.owner()) || changes.stream()
+        .anyMatch(change -> !detaches(change) && change[PROPOSAL] != null && recorded.equals(change[ROLE]));
+  }
+
   /** Returns the height from which the object has had its owner, or 0 if that is not recorded. */
   long ownedSince() {
-    return changes.reversed().stream().filter(change -> !detaches(change))
-        .takeWhile(change -> object.owner().equals(change[OWNER]))
-        .mapToLong(change -> Math.max(1, (Long) change[HEIGHT])).min().orElse(0);
+    List<Object[]> rows = effectiveChanges();
+    long since = 0;
+    for (int i = rows.size() - 1; i >= 0 && object.owner().equals(rows.get(i)[OWNER]); i--) {
+      since = Math.max(1, (Long) rows.get(i)[HEIGHT]);
+    }
+    return since;
   }
 
   /** Returns the name under which a script has created the object, or "". */

@@ -92,8 +92,7 @@ final class RulesReader {
     List<Integer> readPastViews = new ArrayList<>();
     for (CatalogObject o : found) {
       Approvals.Result past = pasts.get(o.id());
-      // The network also gets what a member leaves behind, which no vote has approved.
-      boolean agreed = isCollective(o) && !past.proposals().isEmpty();
+      boolean agreed = changes.get(o.id()).isAgreed();
       meanings.raw(embedded.contains(o.id()) ? Bytes.EMPTY : o.meaning(!agreed)).raw(Bytes.utf8(past.superseded()));
       boolean deciding = isDeciding(o, agreed, !indirect.contains(o.id()));
       if (!deciding && isDeciding(o, agreed, scanned.stream().anyMatch(id -> id == o.id()
@@ -142,8 +141,8 @@ final class RulesReader {
         }
         findCloser(o, EXTENDED);
       }
-      if (o instanceof Definition d && (holdsRows(d) || d.kind() == Definition.TYPE) && isCollective(o)
-          && !changes.get(o.id()).since(0).proposals().isEmpty()) {
+      if (o instanceof Definition d && (holdsRows(d) || d.kind() == Definition.TYPE)
+          && changes.get(o.id()).isAgreed()) {
         generators.put(o.id(), d.storedCalls(false));
         reach(d.storedCalls(true));
       }
