@@ -113,7 +113,8 @@ func (r *Rule) describe() string {
 	return b.String()
 }
 
-func rulesOf(rules *verify.Rules) *Rules {
+// rulesOf describes the rules of an answer that has rows from the servers of some links.
+func rulesOf(rules *verify.Rules, servers []string) *Rules {
 	if rules == nil {
 		return nil
 	}
@@ -140,12 +141,12 @@ func rulesOf(rules *verify.Rules) *Rules {
 	}
 	slices.Sort(out.Sole)
 	out.Sole = slices.Compact(out.Sole)
-	out.summarise(collective, rules.LacksWriters)
+	out.summarise(collective, rules.LacksWriters, servers)
 	return out
 }
 
 // summarise sets Summary. collective is set if a collective owns an object that decides the answer.
-func (r *Rules) summarise(collective, lacksWriters bool) {
+func (r *Rules) summarise(collective, lacksWriters bool, servers []string) {
 	say := func(sentence string) { r.Summary = append(r.Summary, sentence) }
 	for _, role := range r.Sole {
 		say(role + " alone controls a formula behind this answer, and can change it without " +
@@ -164,6 +165,10 @@ func (r *Rules) summarise(collective, lacksWriters bool) {
 	if lacksWriters {
 		say("The file does not prove who can write the joint tables, or what has filled them, " +
 			"which needs protocol version 5.")
+	}
+	if collective && len(servers) > 0 {
+		say("These rules do not cover the formulas behind the rows that are imported from " +
+			strings.Join(quoteNames(servers), ", ") + ".")
 	}
 	if collective && r.Computes {
 		say("The query itself computes or combines values, and nobody has approved that formula.")

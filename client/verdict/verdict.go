@@ -235,7 +235,8 @@ func render(rep *verify.Report) *Verdict {
 	v := &Verdict{
 		SQL: rep.SQL, Dialect: rep.Dialect.String(), AsOf: rep.AsOf, Objects: objectsOf(rep),
 		Ambiguities: rep.Ambiguities, Errors: rep.ErrorCount, Warnings: rep.Warnings(),
-		StateHeader: stateHeader(rep), Rules: rulesOf(rep.Rules), blinded: blindedOf(rep),
+		StateHeader: stateHeader(rep), Rules: rulesOf(rep.Rules, rep.Imports.Servers),
+		blinded: blindedOf(rep),
 	}
 	v.Stale = rep.Imports.Stale
 	v.Database = databaseOf(rep)

@@ -242,7 +242,12 @@ export function verifyAttested(bytes: Uint8Array, root: TrustRoot, demand: Lists
         ...(view && { view }),
         recomputed: false,
       })),
-      rules: describeRules(hash, definitions, document.all("computes").length > 0),
+      rules: describeRules(
+        hash,
+        definitions,
+        document.all("computes").length > 0,
+        document.all("link").flat(),
+      ),
       attested: attestedOf(document),
     };
   });

@@ -87,7 +87,12 @@ function describe(definition: Definition): Rule {
   return { ...rule, text: phrases.join("; ") };
 }
 
-export function describeRules(hash: string, definitions: Definition[], computes: boolean): Rules {
+export function describeRules(
+  hash: string,
+  definitions: Definition[],
+  computes: boolean,
+  servers: string[],
+): Rules {
   const isCollective = ({ network, members }: Definition) => network || members.length > 0;
   const alone = definitions.flatMap((definition) => {
     if (definition.approvals === 1) return definition.members;
@@ -107,6 +112,10 @@ export function describeRules(hash: string, definitions: Definition[], computes:
       );
   }
   const collective = definitions.some((d) => d.decides && isCollective(d) && d.approvals !== 1);
+  if (collective && servers.length > 0)
+    summary.push(
+      `These rules do not cover the formulas behind the rows that are imported from ${servers.map(quoteName).join(", ")}.`,
+    );
   if (collective && computes)
     summary.push(
       "The query itself computes or combines values, and nobody has approved that formula.",
