@@ -27,24 +27,7 @@ class RulesTest extends NetworkTest {
         "ALTER TABLE sessions ADD CHECK (id > 0) NOT VALID", "COMMENT ON TABLE sessions IS 'private'",
         "INSERT INTO sessions (kwh) VALUES (10)",
             "CREATE MATERIALIZED VIEW mine AS SELECT id, 2 * kwh AS eur FROM sessions");
-    client.call("propose", """
-        CREATE ROLE clearing JOINT (weir, beta);
-        GRANT SELECT ON weir.sessions TO clearing;
-        CREATE FUNCTION positive(n numeric) RETURNS bool IMMUTABLE RETURN n > 0;
-        CREATE FUNCTION fee(n int) RETURNS int IMMUTABLE RETURN 2 * n;
-        CREATE FUNCTION usual() RETURNS int LANGUAGE plpgsql AS 'BEGIN DELETE FROM zone WHERE z < 0; RETURN NULL; END';
-        CREATE DOMAIN price AS numeric(6,2) DEFAULT 1 CHECK (positive(VALUE));
-        CREATE TYPE pair AS (a int, b text);
-        CREATE TABLE zone (z int PRIMARY KEY);
-        CREATE TABLE tariff (id serial PRIMARY KEY, rate price, note pair, z int DEFAULT usual() REFERENCES zone,
-          fixed int GENERATED ALWAYS AS (fee(id)) STORED);
-        INSERT INTO tariff (rate) VALUES (3);
-        CREATE FUNCTION gross(n numeric, tags text[] DEFAULT '{}') RETURNS numeric RETURN n * 1.2;
-        CREATE MATERIALIZED VIEW due AS
-          SELECT id, gross(rate * kwh) AS eur FROM weir.sessions JOIN tariff USING (id);
-        CREATE MATERIALIZED VIEW monthly AS SELECT date '2027-01-01' + id AS day, sum(eur) AS eur FROM due GROUP BY 1;
-        CALL create_closing_view('bills', source => 'monthly', period => 'day');
-        GRANT UPDATE ON tariff TO beta""");
+    proposeJointRole();
     beta.call("vote", 2, true);
     await("due");
     await("mine");
@@ -89,6 +72,27 @@ class RulesTest extends NetworkTest {
         feed.poll().ifPresent(page -> assertEquals(List.of(), page.changes()));
       }
     });
+  }
+
+  private void proposeJointRole() {
+    client.call("propose", """
+        CREATE ROLE clearing JOINT (weir, beta);
+        GRANT SELECT ON weir.sessions TO clearing;
+        CREATE FUNCTION positive(n numeric) RETURNS bool IMMUTABLE RETURN n > 0;
+        CREATE FUNCTION fee(n int) RETURNS int IMMUTABLE RETURN 2 * n;
+        CREATE FUNCTION usual() RETURNS int LANGUAGE plpgsql AS 'BEGIN DELETE FROM zone WHERE z < 0; RETURN NULL; END';
+        CREATE DOMAIN price AS numeric(6,2) DEFAULT 1 CHECK (positive(VALUE));
+        CREATE TYPE pair AS (a int, b text);
+        CREATE TABLE zone (z int PRIMARY KEY);
+        CREATE TABLE tariff (id serial PRIMARY KEY, rate price, note pair, z int DEFAULT usual() REFERENCES zone,
+          fixed int GENERATED ALWAYS AS (fee(id)) STORED);
+        INSERT INTO tariff (rate) VALUES (3);
+        CREATE FUNCTION gross(n numeric, tags text[] DEFAULT '{}') RETURNS numeric RETURN n * 1.2;
+        CREATE MATERIALIZED VIEW due AS
+          SELECT id, gross(rate * kwh) AS eur FROM weir.sessions JOIN tariff USING (id);
+        CREATE MATERIALIZED VIEW monthly AS SELECT date '2027-01-01' + id AS day, sum(eur) AS eur FROM due GROUP BY 1;
+        CALL create_closing_view('bills', source => 'monthly', period => 'day');
+        GRANT UPDATE ON tariff TO beta""");
   }
 
   /** What this library cannot follow in a self-contained file meets no demand, unlike its attested answer. */
