@@ -87,6 +87,41 @@ const (
 	closeJanuary = "CALL close_period('bills', '2027-01-01')"
 )
 
+func TestHashCoversFormulasOfGeneratedColumns(t *testing.T) {
+	const price = "CREATE OR REPLACE FUNCTION price(n int) RETURNS int IMMUTABLE RETURN %d * n"
+	h := newJointHistory(t, 4, fmt.Sprintf(price, 2)+
+		"; CREATE TABLE fees (n int, eur int GENERATED ALWAYS AS (price(n)) STORED)")
+	pinned := h.hash("fees")
+	if h.upgrade(); h.hash("fees") != pinned {
+		t.Error("the upgrade has changed the hash")
+	}
+	h.agree(fmt.Sprintf(price, 999), "INSERT INTO fees VALUES (1)", fmt.Sprintf(price, 2))
+	if h.expect("fees", true); h.hash("fees") == pinned {
+		t.Error("the hash omits the formula that has computed a row")
+	}
+}
+
+// A script changes the columns of an input, but does not thereby make it a joint table.
+func TestRulesSurviveTheOwnerOfAnInput(t *testing.T) {
+	x := newLapseRun(t)
+	x.as("gamma", "CREATE TABLE meter (kwh int); GRANT SELECT ON meter TO PUBLIC")
+	x.finish(x.propose("CREATE MATERIALIZED VIEW used AS SELECT sum(kwh) FROM gamma.meter", false),
+		false)
+	x.as("alpha", "CALL propose('ALTER TABLE gamma.meter ADD note text', role => 'j')")
+	x.as("gamma", "CALL vote(3, true)")
+	x.SignAs("beta")
+	v, err := x.Verdict("TABLE j.used", verify.Demand{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	x.as("alpha", "CALL propose('DROP ROLE gamma')")
+	x.as("beta", "CALL vote(4, true)")
+	demand := verify.Demand{Hashes: []string{v.Rules.Hash}, ApprovedBy: []string{"beta"}}
+	if v, err = x.Verdict("TABLE j.used", demand); err != nil || !v.Rules.Objects[0].Network {
+		t.Errorf("%+v: %v", v, err)
+	}
+}
+
 func TestHashCoversWhatOnlyEarlierFormulasUse(t *testing.T) {
 	hashes := map[string]bool{}
 	for _, factor := range []string{"3", "999"} {

@@ -71,10 +71,6 @@ const UnknownKind = "unknown history of"
 // Collective reports whether the owner acts only by vote.
 func (r *Rule) Collective() bool { return r.Network || len(r.Members) > 0 }
 
-// agreed reports whether a collective owns the object by a vote. The network also gets what a
-// member abandons or leaves behind, which must not make a reader refuse the same rules.
-func (r *Rule) agreed() bool { return r.Collective() && len(r.Proposals) > 0 }
-
 // Overloads returns the ids of the functions among which the calls of a query were resolved.
 func Overloads(cat *catalog.Catalog, callable []catalog.Name) (ids []uint32) {
 	for _, name := range callable {
@@ -94,7 +90,7 @@ type Extent int
 // The extents.
 const (
 	Definitions Extent = iota // the named objects, and all that they read or call
-	Sources                   // also the sources from which closed periods were copied
+	Sources                   // also the sources of closed periods, and what stored expressions call
 	Writers                   // also who can write the joint tables, which does not affect the hash
 )
 
@@ -119,10 +115,9 @@ func (e Extent) Read(named []uint32, read RangeReader) (*Rules, error) {
 	r.history, r.roles = r.systemTable("weir_definitions"), r.systemTable("weir_joint_roles")
 	r.reach(named)
 	for i := 0; i < len(r.found); i++ {
-		d := r.found[i]
-		d.closedBy = r.closingView(d)
-		r.reach(d.closedBy)
+		r.reachSource(r.found[i])
 	}
+	r.reachStored()
 	indirect := r.indirect()
 	r.followEarlier()
 	slices.SortFunc(r.found, func(a, b *definition) int { return cmp.Compare(a.id, b.id) })
@@ -151,16 +146,42 @@ type definition struct {
 	// history and detached are its rows of weir_definitions. changes are those of history that count.
 	history, detached, changes [][]value.Datum
 
-	closedBy []uint32 // the view that closes it now, if any
+	closedBy   []uint32 // the view that closes it now, if any
+	generators []uint32 // the functions that its generated columns call
+	// embedded is set for a function that only stored expressions reach, and of which they have a
+	// copy. The meaning of their relation covers it.
+	embedded bool
 	span     span
 	followed bool // past, and the spans of what it reads, reflect span
 	past     earlierFormulas
+}
+
+// agreed reports whether a collective owns the object by a vote. The network also gets what a
+// member abandons or leaves behind, which must not make a reader refuse the same rules. The history
+// then ends with the previous owner, whose input a joint role's script may have changed.
+func (d *definition) agreed() bool {
+	if !d.Collective() || len(d.Proposals) == 0 {
+		return false
+	}
+	recorded := d.changes[len(d.changes)-1][historyOwner].S
+	return d.Former || recorded == d.Owner || d.scriptedBy(recorded)
+}
+
+// scriptedBy reports whether a script of a role has changed the object. A joint role that has been
+// dropped is known only by that.
+func (d *definition) scriptedBy(role string) bool {
+	return slices.ContainsFunc(d.changes, func(change []value.Datum) bool {
+		return !change[historyProposal].IsNull() && change[historyRole].S == role
+	})
 }
 
 // meaning returns what a definition adds to the hash, and whether it decides the answer.
 func (d *definition) meaning(indirect bool) (_ []byte, decides bool) {
 	if d.Former {
 		return d.formerMeaning()
+	}
+	if d.embedded {
+		return d.past.superseded, true
 	}
 	o := d.object
 	meaning := o.MeaningToReaders()
