@@ -5,8 +5,9 @@ const (
 	// ArrayDimensionsIgnored: jsonb_object, json_object, width_bucket and the functions that change
 	// jsonb read an array of several dimensions as one list. Old views keep it.
 	ArrayDimensionsIgnored = fixedIn5
-	// BitsCastAsDigits: a cast of bit varying to a number reads the bits as decimal digits. Fix: an
-	// error. Old views keep it.
+	// BitsCastAsDigits: a cast of bit varying to a number reads the bits as decimal digits, and ||,
+	// substring and overlay return text, whose bit_length and octet_length differ. Fix: an error for
+	// the cast. Old views keep it.
 	BitsCastAsDigits = fixedIn5
 	// BoxArraysUseCommas: an array of box has a text form that PostgreSQL's clients cannot read. Fix:
 	// declaring or building one is an error. Old objects: Such columns stay readable.

@@ -141,8 +141,10 @@ func compare(a, b *result, inOrder bool) string {
 }
 
 // readAs maps types to an equivalent that drivers read in the same way: varchar, char, regtype and
-// void to text, and likewise their arrays.
-var readAs = map[uint32]uint32{1042: 25, 1043: 25, 2206: 25, oidVoid: 25, 1014: 1009, 1015: 1009}
+// void to text, and likewise their arrays; and bit to bit varying.
+var readAs = map[uint32]uint32{
+	1042: 25, 1043: 25, 2206: 25, oidVoid: 25, 1014: 1009, 1015: 1009, 1560: 1562,
+}
 
 // sameType compares type OIDs, ignoring user-defined types, whose OIDs differ.
 func sameType(weir, postgres uint32) bool {

@@ -28,6 +28,8 @@ func (b *binder) correctedCall(
 		if args[1], err = b.coerceUntyped(args[1], int4Type); err == nil {
 			s, err = b.apply(at, name, args...)
 		}
+	case yieldsBits(name, args) && !b.rules.Has(legacy.BitsCastAsDigits):
+		s, err = b.applyToBits(at, name, args)
 	case len(args) > 1:
 		return s, false, nil
 	case name == "length" && (spelling == texttype.LSeg || spelling == texttype.Path):
@@ -45,6 +47,43 @@ func (b *binder) correctedCall(
 		return s, false, nil
 	}
 	return s, true, err
+}
+
+// yieldsBits reports whether a call is the form of ||, substring or overlay for bit strings.
+func yieldsBits(name string, args []scalar) bool {
+	isBits := func(s scalar) bool { return s.typ().Spelling() == texttype.Bits }
+	isOther := func(s scalar) bool { return !isBits(s) && !s.untyped() }
+	switch {
+	case len(args) < 2:
+		return false
+	case name == "substring":
+		return isBits(args[0])
+	}
+	return (name == "||" || name == "overlay") && slices.ContainsFunc(args[:2], isBits) &&
+		!slices.ContainsFunc(args[:2], isOther)
+}
+
+// applyToBits applies a function of texts to the digits of bit strings, and returns a bit string.
+func (b *binder) applyToBits(at int, name string, args []scalar) (s scalar, err error) {
+	bits := value.Spelled(texttype.Bits)
+	args = slices.Clone(args)
+	for i, a := range args[:2] {
+		if a.untyped() {
+			if a, err = b.coerceUntyped(a, bits); err != nil {
+				return a, err
+			}
+		}
+		if a.typ().Spelling() == texttype.Bits {
+			if args[i].expr, err = b.castTo(a, textType, true); err != nil {
+				return a, err
+			}
+			args[i].param = 0
+		}
+	}
+	if s, err = b.apply(at, name, args...); err == nil {
+		s.expr, err = b.castTo(s, bits, true)
+	}
+	return s, err
 }
 
 func int4(n int32) expr.Expr { return expr.Const{D: value.NewInt4(n), T: int4Type} }
