@@ -443,5 +443,11 @@ func (t *Txn) CheckDeferred() error {
 // RowName returns the name, for locking, of the table row with the given key.
 func (t *Txn) RowName(table uint32, key []value.Datum) string { return t.s.RowName(table, key) }
 
+// OwnWrites returns how many writes the transaction has made to the rows of a table.
+func (t *Txn) OwnWrites(table uint32) int { return t.s.OwnWrites(table) }
+
+// OwnVersion returns a checksum of the transaction's last write to the named row, or 0.
+func (t *Txn) OwnVersion(name string) uint64 { return t.s.OwnVersion(name) }
+
 // Size returns the approximate memory use of the transaction, in bytes.
 func (t *Txn) Size() int64 { return t.s.Size() }

@@ -96,6 +96,13 @@ func (o *Overlay) Get(key []byte) []byte {
 	return out
 }
 
+// Written returns the value that has been written to key, if any. It never reads the base.
+func (o *Overlay) Written(key string) (value []byte, ok bool) {
+	o.dequeue()
+	value, ok = o.cur[key]
+	return value, ok
+}
+
 // fromBase returns a copy of the value of key in base.
 func (o *Overlay) fromBase(key []byte) []byte {
 	if t, ok := o.base.(*tree.Tree); ok {

@@ -35,6 +35,7 @@ type host struct {
 	firing   *writeset.Firing // nil unless it is a trigger
 	tables   []sql.Transition // the old and the new transition table, or none
 	text     string           // the statement that EXECUTE is running
+	opening  bool             // the statement is the query of a declared cursor
 }
 
 // Definition is the effect of a DDL statement in a routine.
@@ -151,7 +152,10 @@ func (h *host) executeOne(f *bytecode.Frame, i int) (res bytecode.Result, err *v
 		}
 		return bytecode.Result{Kind: bytecode.Query, Type: b.rows, Rows: []value.Datum{d}, Count: 1}, err
 	}
-	if rej == nil {
+	if rej == nil && h.opensLockingCursor(b) {
+		rows, res.Check, rej = h.executeLocking(f, b, i)
+		res.Count = int64(len(rows))
+	} else if rej == nil {
 		rows, res.Count, rej = h.execute(f, b, i)
 	}
 	if rej != nil {

@@ -84,6 +84,16 @@ func ShownDiffers() *Reject {
 	return rej
 }
 
+// StaleCursorRow returns the rejection of a fetch from a locking cursor whose row has changed.
+// Cursors compute their rows in advance, whereas PostgreSQL would skip such a row.
+func StaleCursorRow() *Reject {
+	rej := RejectSQL("0A000", "fetching a row that has changed since its cursor with FOR UPDATE "+
+		"or FOR SHARE was opened is not supported")
+	rej.Hint = "Fetch the row before changing it. If the cursor locks a table through a view or a " +
+		"subquery, any write to that table counts, so name the table itself in FROM."
+	return rej
+}
+
 // ShownError is the digest of what a program sees of a statement that fails and that a savepoint
 // catches. nil: the error is about the moment, the size of the transaction, this node or this
 // session, and nobody compares it.

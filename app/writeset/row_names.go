@@ -2,6 +2,7 @@ package writeset
 
 import (
 	"encoding/binary"
+	"hash/crc64"
 	"maps"
 	"slices"
 
@@ -99,4 +100,25 @@ func setOf(names []string) map[string]bool {
 func (s *State) RowName(relation uint32, key []value.Datum) string {
 	u := s.RowsOf(relation)
 	return string(u[:]) + string(row.AppendKeyDatums(nil, key))
+}
+
+// OwnVersion returns a checksum of what a session's transaction has last written to the named row,
+// or 0 if it has not written to it.
+func (s *State) OwnVersion(name string) uint64 {
+	var u ledger.Unit
+	key := name[copy(u[:], name):]
+	if o := s.overlays[s.pass(u)]; o != nil {
+		if entry, ok := o.Written(key); ok {
+			return crc64.Checksum(entry, crc64.MakeTable(crc64.ECMA)) | 1
+		}
+	}
+	return 0
+}
+
+// StoredRow returns the entry of the table row with the given key, or nil if there is none.
+func (s *State) StoredRow(table uint32, key []value.Datum) []byte {
+	if s.Catalog().ByID(table) == nil {
+		return nil
+	}
+	return s.Overlay(s.RowsOf(table)).Get(row.AppendKeyDatums(nil, key))
 }

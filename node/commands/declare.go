@@ -114,6 +114,9 @@ func (d *declaration) Execute(ctx context.Context, args []value.Datum, out pgwir
 				return err
 			}
 		}
+		if d.hold {
+			a.RowChecks = nil // it outlives the transaction, and so promises no current rows
+		}
 		c := &cursor{answer: a, columns: d.Prepared.Columns(), text: d.text, scroll: d.scroll}
 		if err := d.s.names.Declare(d.name, c, d.hold); err != nil {
 			a.Free()

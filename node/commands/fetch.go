@@ -176,6 +176,13 @@ func (f *fetchStatement) Execute(ctx context.Context, _ []value.Datum, out pgwir
 				Hint: "Declare it with SCROLL option to enable backward scan.",
 			}
 		}
+		for _, check := range c.answer.RowChecks {
+			for i := range n {
+				if err := check(from - 1 + i); err != nil {
+					return err
+				}
+			}
+		}
 		c.at = to // before the rows, of which the client may fetch only some
 		if !f.move {
 			if err := f.writeRows(c, from, n, out); err != nil {

@@ -21,6 +21,14 @@ type Suspender interface {
 	OnResume(check func() error)
 }
 
+// Holder is a RowWriter that may hold the rows of a finished statement until the client asks.
+type Holder interface {
+	// Holds reports whether it does so.
+	Holds() bool
+	// OnRelease adds a check that runs before each held row is sent. Rows count from 0.
+	OnRelease(check func(row int) error)
+}
+
 // resultWriter writes the rows of one result. With a pause it stands still after limit rows
 // until the portal is executed again.
 type resultWriter struct {
@@ -45,6 +53,9 @@ type resultWriter struct {
 	held          []byte // DataRow messages
 	heldElsewhere int    // by the session's other portals
 	holdLimit     int    // on the sum of both
+
+	released  int               // the held rows that have been sent
+	onRelease []func(int) error // see Holder
 
 	mute    bool         // rows are passed over
 	limit   int          // rows until the next pause, 0 for no limit
@@ -229,7 +240,12 @@ func (w *resultWriter) full() bool { return w.limit > 0 && w.sent >= w.limit }
 
 // sendHeld sends held rows, up to the limit.
 func (w *resultWriter) sendHeld() error {
-	for len(w.held) > 0 && !w.full() {
+	for ; len(w.held) > 0 && !w.full(); w.released++ {
+		for _, check := range w.onRelease {
+			if err := check(w.released); err != nil {
+				return err
+			}
+		}
 		start, size := len(w.out.buf), 1+int(binary.BigEndian.Uint32(w.held[1:]))
 		w.out.buf, w.held = append(w.out.buf, w.held[:size]...), w.held[size:]
 		if err := w.emit(start); err != nil {
@@ -244,6 +260,14 @@ func (w *resultWriter) sendHeld() error {
 
 // OnResume implements Suspender.
 func (w *resultWriter) OnResume(check func() error) { w.resumed = check }
+
+// Holds implements Holder.
+func (w *resultWriter) Holds() bool { return w.hold }
+
+// OnRelease implements Holder.
+func (w *resultWriter) OnRelease(check func(row int) error) {
+	w.onRelease = append(w.onRelease, check)
+}
 
 // Notice sends a notice ahead of the rows that follow.
 func (w *resultWriter) Notice(n *Error) error {

@@ -49,6 +49,8 @@ type HeldAnswer struct {
 	copies int64 // see Keep
 	// Check, if set, returns an error once the rows must no longer be delivered.
 	Check func() error
+	// RowChecks do so for one row, which counts from 0.
+	RowChecks []func(row int) error
 }
 
 // Free releases the result's memory and its temporary file.

@@ -97,6 +97,8 @@ func (fakeTxn) SetAppended([]uint32)                 {}
 func (fakeTxn) Setvals() []Setval                    { return nil }
 func (fakeTxn) Mark() func()                         { return func() {} }
 func (fakeTxn) RowName(uint32, []value.Datum) string { return "" }
+func (fakeTxn) OwnVersion(string) uint64             { return 0 }
+func (fakeTxn) OwnWrites(uint32) int                 { return 0 }
 func (fakeTxn) Hide([]string)                        {}
 func (fakeTxn) CheckDeferred() error                 { return nil }
 func (fakeTxn) TemporariesAtCommit() TempRelations   { return nil }

@@ -63,6 +63,10 @@ type LocalTxn interface {
 	Mark() (undo func())
 	// RowName returns the lock name of the table row with the given primary key.
 	RowName(table uint32, key []value.Datum) string
+	// OwnWrites returns how many writes the transaction has made to the rows of a table.
+	OwnWrites(table uint32) int
+	// OwnVersion returns a checksum of the transaction's last write to the named row, or 0.
+	OwnVersion(name string) uint64
 	// Hide makes the rows with the given lock names invisible.
 	Hide(rows []string)
 	// CheckDeferred checks the constraints that are deferred to the end of the transaction.

@@ -446,6 +446,9 @@ func (s *session) beginResult(b *bound, out pgwire.RowWriter) error {
 		return err
 	}
 	checkOnResume(b.state, q, out)
+	if w, ok := out.(pgwire.Holder); ok && w.Holds() && q.Lock != nil && !q.Sets {
+		w.OnRelease(s.txn.watchTables(q))
+	}
 	return s.warnOfDump(b.state, out)
 }
 

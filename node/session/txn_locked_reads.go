@@ -109,15 +109,36 @@ func readsRows(stmt sql.Statement) bool {
 // its result. That is recorded only once it has its locks, because waiting can change the result.
 func (p *prepared) lockingRead(
 	ctx context.Context, b *bound, args []value.Datum, out pgwire.RowWriter,
-) (string, error) {
+) (tag string, err error) {
+	q := queryOf(b.stmt)
+	err = p.withRowLocks(ctx, b, args, func(t State) (err error) {
+		if tag, err = p.s.selectRows(ctx, &Query{Select: q, State: t}, out); err != nil {
+			return err
+		}
+		if w, ok := out.(pgwire.Holder); ok && w.Holds() {
+			check, _, err := p.s.txn.watchRows(ctx, q)
+			if err == nil {
+				w.OnRelease(check)
+			}
+			return err
+		}
+		return nil
+	})
+	return tag, err
+}
+
+// withRowLocks locks the rows of a query, and calls read with the state that has just those.
+func (p *prepared) withRowLocks(
+	ctx context.Context, b *bound, args []value.Datum, read func(State) error,
+) error {
 	validate := p.s.mustValidate(b.stmt, p.raw.Text)
-	tag, err := p.s.selectForUpdate(ctx, queryOf(b.stmt), out)
+	err := p.s.selectForUpdate(ctx, queryOf(b.stmt), read)
 	if err == nil && validate {
 		err = p.validateReads(ctx, b, args)
 	} else if err == nil && queryOf(b.stmt).Lock[0].Wait != sql.SkipLocked {
 		p.rememberRead(b, args)
 	}
-	return tag, err
+	return err
 }
 
 // LockTable implements Host.

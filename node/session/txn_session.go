@@ -124,18 +124,15 @@ func (s *session) commitWrite(ctx context.Context) (Write, error) {
 
 // selectForUpdate runs a query with a locking clause. Outside a transaction it opens one for the
 // duration of the statement.
-func (s *session) selectForUpdate(ctx context.Context, q *sql.Select, out pgwire.RowWriter) (
-	tag string, err error,
-) {
+func (s *session) selectForUpdate(
+	ctx context.Context, q *sql.Select, read func(State) error,
+) error {
 	standalone := s.BeginImplicit(ctx)
-	err = s.txn.SelectForUpdate(ctx, q, standalone, func(state State) (err error) {
-		tag, err = s.selectRows(ctx, &Query{Select: q, State: state}, out)
-		return err
-	})
+	err := s.txn.SelectForUpdate(ctx, q, standalone, read)
 	if standalone {
 		_, _ = s.rollback(discardWriter{})
 	}
-	return tag, evaluationError(err)
+	return evaluationError(err)
 }
 
 // discardWriter discards rows and notices.

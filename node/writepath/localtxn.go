@@ -124,6 +124,12 @@ func (t *LocalTxn) RowName(table uint32, key []value.Datum) string {
 	return t.Txn.RowName(table, key)
 }
 
+// OwnWrites implements session.LocalTxn.
+func (t *LocalTxn) OwnWrites(table uint32) int { return t.Txn.OwnWrites(table) }
+
+// OwnVersion implements session.LocalTxn.
+func (t *LocalTxn) OwnVersion(name string) uint64 { return t.Txn.OwnVersion(name) }
+
 // Hide implements session.LocalTxn.
 func (t *LocalTxn) Hide(rows []string) { t.Txn.Hide(rows) }
 

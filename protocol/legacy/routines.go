@@ -12,7 +12,8 @@ const (
 	// replaced.
 	UnusedCallsSkipped = fixedIn5
 	// SurplusWritingCalls: a function that writes is called in a join with no rows, and for the rows
-	// of a cursor or loop that are never fetched. Fix: 0A000.
+	// of a cursor or loop that are never fetched. A cursor with FOR UPDATE returns a row that has
+	// changed since it was opened. Fix: 0A000.
 	SurplusWritingCalls = fixedIn5
 	// FunctionCopiesGoStale: after a function is replaced, its old body stays in the predicate of a
 	// unique index, in a check whose column has changed its type, and in the owner's views and

@@ -7,6 +7,8 @@ type cursor struct {
 	open bool
 	t    value.Type
 	rows []value.Datum
+	// check is the Check of the result, or nil.
+	check func(row int) *value.Error
 	// Row i of a range, which has no rows, is first + i*step.
 	first, step int64
 	count       int64
@@ -20,6 +22,17 @@ func (c *cursor) row() value.Datum {
 	return c.rows[c.at-1]
 }
 
+// store assigns the current row of a cursor to a variable.
+func (m *machine) store(c *cursor, variable int) *value.Error {
+	if c.check != nil {
+		if err := c.check(int(c.at - 1)); err != nil {
+			return err
+		}
+	}
+	m.Set(variable, c.row(), c.t)
+	return nil
+}
+
 // cursorStep executes the operations on cursors.
 func (m *machine) cursorStep(in *Instruction) *value.Error {
 	a := in.Args
@@ -29,7 +42,7 @@ func (m *machine) cursorStep(in *Instruction) *value.Error {
 			m.Set(a[2], nullRow(c.t), c.t)
 		case in.Op == Next && c.at < c.count:
 			c.at++
-			m.Set(a[2], c.row(), c.t)
+			return m.store(c, a[2])
 		default:
 			m.next = a[0]
 		}
@@ -44,17 +57,7 @@ func (m *machine) cursorStep(in *Instruction) *value.Error {
 	}
 	switch in.Op {
 	case Open:
-		res, err := m.host.Execute(m.Frame, a[1])
-		if err != nil {
-			return err
-		}
-		if res.Type.Kind == value.Null {
-			return value.Errorf("42P11", "cannot open a statement that returns no rows as cursor")
-		}
-		*c = cursor{open: true, t: res.Type, rows: res.Rows, count: int64(len(res.Rows))}
-		if declared && len(m.tries) > 0 {
-			m.opened = append(m.opened, a[0])
-		}
+		return m.openQuery(a[0], a[1], declared)
 	case OpenArray:
 		d, t, err := m.host.Eval(m.Frame, a[1])
 		if err == nil && d.IsNull() {
@@ -81,6 +84,27 @@ func (m *machine) cursorStep(in *Instruction) *value.Error {
 			m.setFound(c.count > 0)
 		}
 		*c = cursor{}
+	}
+	return nil
+}
+
+func (m *machine) openQuery(number, fragment int, declared bool) *value.Error {
+	execute := m.host.Execute
+	if h, ok := m.host.(CursorHost); ok && declared {
+		execute = h.Open
+	}
+	res, err := execute(m.Frame, fragment)
+	if err != nil {
+		return err
+	}
+	if res.Type.Kind == value.Null {
+		return value.Errorf("42P11", "cannot open a statement that returns no rows as cursor")
+	}
+	m.cursors[number] = cursor{
+		open: true, t: res.Type, rows: res.Rows, check: res.Check, count: int64(len(res.Rows)),
+	}
+	if declared && len(m.tries) > 0 {
+		m.opened = append(m.opened, number)
 	}
 	return nil
 }
@@ -126,7 +150,9 @@ func (m *machine) fetch(c *cursor, variable, count int, absolute bool) *value.Er
 	}
 	c.at, m.Count = max(0, min(c.at, c.count+1)), 0
 	if c.at >= 1 && c.at <= c.count {
-		m.Set(variable, c.row(), c.t)
+		if err := m.store(c, variable); err != nil {
+			return err
+		}
 		m.Count = 1
 	} else {
 		m.Set(variable, nullRow(c.t), c.t)

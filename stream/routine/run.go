@@ -50,6 +50,14 @@ type Result struct {
 	Type  value.Type    // of the rows; its Kind is Null if the statement returns none
 	Rows  []value.Datum // records
 	Count int64
+	// Check, if set, returns an error once a row must no longer be fetched.
+	Check func(row int) *value.Error
+}
+
+// CursorHost is a Host that treats the queries of declared cursors specially.
+type CursorHost interface {
+	// Open is Execute for such a query.
+	Open(f *Frame, fragment int) (Result, *value.Error)
 }
 
 // Host evaluates the fragments of a program.

@@ -19,6 +19,9 @@ var lockWaits = map[ast.LockWaitPolicy]statement.LockWait{
 	ast.LockWaitSkip: statement.SkipLocked, ast.LockWaitError: statement.NoWait,
 }
 
+// anyView stands for a plain view among the IDs of tables, and sorts before them.
+const anyView = 0
+
 // lock records the tables that the locking clauses of a query, such as FOR UPDATE, apply to. A
 // subquery of a data-modifying statement may have such a clause too. That statement runs in
 // isolation, so no other session can hold its rows.
@@ -54,6 +57,9 @@ func (b *binder) lock(q *ast.SelectStmt) error {
 		}
 		slices.Sort(l.Relations)
 		l.Relations = slices.Compact(l.Relations)
+		if l.Views = len(l.Relations) > 0 && l.Relations[0] == anyView; l.Views {
+			l.Relations = l.Relations[1:]
+		}
 		b.locks = append(b.locks, l)
 	}
 	return nil
@@ -113,7 +119,9 @@ func (b *binder) collectLockable(list *ast.NodeList, in map[string][]uint32, und
 			if under != "" {
 				name = under
 			}
-			if in[name] = append(in[name], r.ID); r.Kind != catalog.Table {
+			if in[name] = append(in[name], r.ID); r.Kind == catalog.PlainView {
+				in[name][len(in[name])-1] = anyView
+			} else if r.Kind != catalog.Table {
 				in[name] = in[name][:len(in[name])-1] // only table rows can be updated, and so locked
 			}
 		}
