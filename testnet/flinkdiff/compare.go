@@ -1,6 +1,7 @@
 package flinkdiff
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -88,15 +89,26 @@ func Compare(t *testing.T, f *Flink, p *Program) Outcome {
 		o.Known, o.Difference = explainByQuery(o.Difference, check)
 	}
 	if d := o.Difference; d != nil {
-		if name, simpler := explainByProgram(d); simpler != nil {
+		if k, simpler := explainByProgram(d); simpler != nil {
 			rest := Compare(t, f, simpler)
-			o.Known, o.Difference = append(rest.Known, name), rest.Difference
+			o.Known, o.Difference = append(rest.Known, k.String()), rest.Difference
+			if o.Difference == nil && k.equivalent != nil {
+				o.Difference = compareInWeir(t, p, k.equivalent(p))
+			}
 		}
 	}
 	return o
 }
 
+// compareInWeir compares Weir's results for two programs.
+func compareInWeir(t *testing.T, p, equivalent *Program) *Difference {
+	got, d := runWeir(t, p)
+	want, other := runWeir(t, equivalent)
+	return cmp.Or(d, other, p.difference("Weir differs for an equivalent query", got, want))
+}
+
 const (
+	weirFails         = "Weir fails"
 	differsFromStream = "Weir differs from Flink"
 	differsFromBatch  = "Weir differs from Flink's result for the same rows without watermarks"
 )

@@ -12,8 +12,8 @@
 // that query returned at the step that closed the result. So a row is left out only of results
 // that had closed when it arrived.
 //
-// The program alone must decide which comparison applies, never a result. Every difference that is
-// tolerated is a row of the table in known.go, and is counted.
+// The program alone must decide which comparison applies, never a result. The table in known.go
+// lists Flink's faults, Weir's refusals, and texts with another meaning in Weir. Each is counted.
 //
 //	go test ./testnet/flinkdiff -run TestSearch -v -timeout 0 -seed 21000 -programs 3000
 //

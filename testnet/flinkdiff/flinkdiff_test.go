@@ -150,3 +150,34 @@ func TestWrongResultIsFoundAndShrunk(t *testing.T) {
 		t.Errorf("the program should have only the row 2:\n%s", text)
 	}
 }
+
+func TestGuideHasEachOtherMeaning(t *testing.T) {
+	guide, err := os.ReadFile("../../docs/guides/flink.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, k := range knownDifferences {
+		if k.cause == otherMeaning && (k.guide == "" || !strings.Contains(string(guide), "| "+k.guide)) {
+			t.Errorf("the guide lacks %s", k)
+		}
+	}
+}
+
+// Where Flink cannot run a query, Weir's rows must still be those of an equivalent one.
+func TestEquivalentQueriesAgree(t *testing.T) {
+	for _, k := range knownDifferences {
+		for seed, left := uint64(1000), longtest.Choose(3, 40); k.equivalent != nil && left > 0; {
+			p := Generate(seed)
+			if other := k.equivalent(p); other != nil {
+				if d := compareInWeir(t, p, other); d != nil && d.Kind != weirFails {
+					t.Errorf("%s\n%s", k, d)
+				} else if d == nil {
+					left--
+				}
+			}
+			if seed += ScriptsPerQuery + 1; seed > 100_000 {
+				t.Fatal("too few programs for ", k)
+			}
+		}
+	}
+}

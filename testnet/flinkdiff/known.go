@@ -8,10 +8,13 @@ import (
 	"time"
 )
 
-// known is a difference that the tester tolerates, if Weir agrees with Flink once its cause is
-// removed. It has either a pattern, or a function.
+// known is a reason why Flink is no reference for a program. Weir must then agree with Flink on one
+// that lacks the cause. It has either a pattern, or a function.
 type known struct {
-	name string
+	cause cause
+	name  string
+	// guide is the row of docs/guides/flink.md that describes another meaning.
+	guide string
 	// The matches of pattern in Weir's query are replaced, so that it has Flink's meaning.
 	pattern, replacement string
 	// refusal, if set, limits the pattern to differences with this error.
@@ -19,36 +22,82 @@ type known struct {
 	// without is for causes that no query removes. It returns the program that both systems run
 	// instead, or nil if the difference cannot have this cause.
 	without func(*Difference) *Program
+	// equivalent is set if that program has another query. It returns one that is computed like that
+	// query, and for which Weir must return the same rows as for the original.
+	equivalent func(*Program) *Program
 }
 
-// knownDifferences are those that the search tolerates.
+type cause string
+
+const (
+	// otherMeaning: Weir follows the SQL standard or PostgreSQL, or these leave the result open.
+	otherMeaning cause = "other meaning"
+	// flinkFault: Flink's result contradicts its own for the batch, or the query.
+	flinkFault cause = "fault of Flink"
+	// weirRefuses: Weir returns an error, and no rows.
+	weirRefuses cause = "refused by Weir"
+)
+
 var knownDifferences = []known{
-	{
-		name:    "FIRST_VALUE and LAST_VALUE with OVER do not skip NULLs",
+	{ // RESPECT NULLS is the standard's default
+		cause: otherMeaning, name: "FIRST_VALUE and LAST_VALUE with OVER do not skip NULLs",
+		guide:   "`FIRST_VALUE` and `LAST_VALUE` with `OVER`",
 		pattern: `_VALUE\(v\) OVER`, replacement: "_VALUE(v) IGNORE NULLS OVER",
 	},
-	{
-		name:    "in a top-n by descending time, the last of equal rows ranks first",
+	{ // the order of ties is unspecified
+		cause: otherMeaning, name: "in a top-n by descending time, the last of equal rows ranks first",
+		guide:   "ties in a top-N by a descending time",
 		pattern: `ts DESC(\) AS rn [^<]*<= [2-9])`, replacement: "ts DESC, 0 * id$1",
 	},
 	{
-		name:    "Weir refuses a RANGE frame of days in a zone that changes its clocks",
+		cause: weirRefuses, name: "a RANGE frame of days in a zone that changes its clocks",
+		refusal: "RANGE with days or months over timestamptz",
 		pattern: `(INTERVAL '\d+') DAY PRECEDING`, replacement: "24 * $1 HOUR PRECEDING",
 	},
 	{
-		name:    "Weir refuses the first and last values of several streams without sort keys",
+		cause: weirRefuses, name: "the first and last values of several streams without sort keys",
 		pattern: `_VALUE\((v|id)\) AS`, refusal: "several streams have no common order",
 		replacement: "_VALUE($1 ORDER BY k) FILTER (WHERE $1 IS NOT NULL) AS",
 	},
-	{name: "Flink assigns windows by the wall clock while it jumps", without: withoutClockChange},
-	{name: "a result closes with the last inner window that it contains", without: withoutWaiting},
-	{name: "Flink drops rows that arrive on time", without: withoutWatermarks},
-	{name: "Flink keeps replaced rows in a top-1 by a value", without: withTwoRanks},
-	{name: "Flink withholds the matches after one that is unfinished", without: withDeadline},
-	{name: "Flink does not wait in a window join over inner windows", without: withoutEagerJoin},
-	{name: "Weir refuses to close by a stream and a view that lags", without: withoutLayers},
-	{name: "Weir refuses to close results after their sessions", without: withoutClosingSessions},
-	{name: "a view, or a union with one, does not keep the arrival order", without: withoutLostOrder},
+	{ // as in PostgreSQL's date_trunc and differences of timestamptz
+		cause: otherMeaning, name: "windows count elapsed time while the wall clock jumps",
+		guide: "windows over `TIMESTAMP_LTZ` when", without: withoutClockChange,
+	},
+	{ // the rows are those of the batch, and only come earlier
+		cause: otherMeaning, name: "a result closes with the last inner window that it contains",
+		guide: "a window over the `window_time` of smaller windows", without: withoutWaiting,
+	},
+	{cause: flinkFault, name: "it drops rows that arrive on time", without: withoutWatermarks},
+	{
+		cause: flinkFault, name: "it keeps replaced rows in a top-1 by a value",
+		without: withTwoRanks, equivalent: firstOfTwoRanks,
+	},
+	{ // the standard's result for the rows so far
+		cause: otherMeaning, name: "matches do not wait for an earlier one that is unfinished",
+		guide:   "matches that follow an unfinished one",
+		without: withDeadline, equivalent: distantDeadline,
+	},
+	{
+		cause: flinkFault, name: "it does not wait in a window join over inner windows",
+		without: withoutEagerJoin,
+	},
+	{cause: weirRefuses, name: "closing by a stream and a view that lags", without: withoutLayers},
+	{
+		cause: weirRefuses, name: "closing results after their sessions",
+		without: withoutClosingSessions,
+	},
+	{cause: weirRefuses, name: "an arrival order that a view has lost", without: withoutLostOrder},
+}
+
+func (k known) String() string { return string(k.cause) + ": " + k.name }
+
+// mayExplain reports whether a difference is of the kind that k causes. Nothing explains that Weir
+// contradicts itself.
+func (k known) mayExplain(d *Difference) bool {
+	if k.cause == weirRefuses {
+		return d.Kind == weirFails && strings.Contains(d.detail, k.refusal)
+	}
+	return d.Kind == differsFromStream || d.Kind == differsFromBatch
 }
 
 // explainByQuery returns the known differences that account for d, or else what remains of it.
@@ -57,8 +106,9 @@ func explainByQuery(d *Difference, check func(*Program) *Difference) ([]string, 
 	var names []string
 	p := *d.Program
 	p.stages = slices.Clone(p.stages)
-	for _, k := range knownDifferences {
-		if k.without != nil || !strings.Contains(d.detail, k.refusal) {
+	for n := 0; n < len(knownDifferences); n++ {
+		k := knownDifferences[n]
+		if k.without != nil || !k.mayExplain(d) {
 			continue
 		}
 		before := p.query()
@@ -66,10 +116,11 @@ func explainByQuery(d *Difference, check func(*Program) *Difference) ([]string, 
 			p.stages[i].sql = regexp.MustCompile(k.pattern).ReplaceAllString(s.sql, k.replacement)
 		}
 		if p.query() != before {
-			names = append(names, k.name)
+			names = append(names, k.String())
 			if d = check(&p); d == nil {
 				return names, nil
 			}
+			n = -1 // a refusal may have hidden an earlier one; no pattern matches its replacement
 		}
 	}
 	if names != nil {
@@ -79,23 +130,23 @@ func explainByQuery(d *Difference, check func(*Program) *Difference) ([]string, 
 }
 
 // explainByProgram returns a known difference that may account for d, and the program without it.
-func explainByProgram(d *Difference) (name string, simpler *Program) {
+func explainByProgram(d *Difference) (_ known, simpler *Program) {
 	for _, k := range knownDifferences {
-		if k.without == nil {
+		if k.without == nil || !k.mayExplain(d) {
 			continue
 		}
 		if p := k.without(d); p != nil {
-			return k.name, p
+			return k, p
 		}
 	}
-	return "", nil
+	return known{}, nil
 }
 
 // withoutClockChange applies to sessions, and to windows with a bound in the skipped or repeated
 // hour or at its end. All others, such as days in Berlin, must agree across the change.
 func withoutClockChange(d *Difference) *Program {
 	p := *d.Program
-	if d.Kind != differsFromStream && d.Kind != differsFromBatch || p.change.IsZero() || !p.zoned {
+	if p.change.IsZero() || !p.zoned {
 		return nil
 	}
 	_, before := p.change.Add(-time.Second).In(p.zone).Zone()
@@ -161,29 +212,39 @@ func withoutWatermarks(d *Difference) *Program {
 
 // withTwoRanks applies where Flink returns several rows of a partition although rn <= 1.
 func withTwoRanks(d *Difference) *Program {
-	p := *d.Program
-	s := p.last()
-	text, first := strings.CutSuffix(s.sql, "rn <= 1")
-	if !first || s.kind != "top-n" || strings.Contains(d.detail, "extra:") {
+	if strings.Contains(d.detail, "extra:") {
 		return nil
 	}
-	s.sql = text + "rn <= 2"
-	p.stages = append(without(p.stages, len(p.stages)-1), s)
-	return &p
+	return d.Program.replaceInLast("top-n", "rn <= 1", "rn <= 2")
+}
+
+func firstOfTwoRanks(p *Program) *Program {
+	return p.replaceInLast("top-n", "rn <= 1", "rn <= 2 AND mod(rn, 2) = 1")
 }
 
 // withDeadline applies to patterns without WITHIN. If the input ends during a match, Flink waits
 // for it for ever, whereas Weir returns what the batch query does.
 func withDeadline(d *Difference) *Program {
-	p := *d.Program
-	s := p.last()
-	if s.kind != "pattern" || strings.Contains(s.sql, "WITHIN") ||
-		strings.Contains(d.detail, "missing:") {
+	if strings.Contains(d.detail, "missing:") {
 		return nil
 	}
-	s.sql = strings.Replace(s.sql, " DEFINE", " WITHIN INTERVAL '30' DAY DEFINE", 1)
-	p.stages = append(without(p.stages, len(p.stages)-1), s)
-	return &p
+	return distantDeadline(d.Program)
+}
+
+func distantDeadline(p *Program) *Program {
+	return p.replaceInLast("pattern", "C) DEFINE", "C) WITHIN INTERVAL '30' DAY DEFINE")
+}
+
+// replaceInLast returns the program with a text of its last stage replaced. It returns nil if that
+// stage is of another kind, or lacks the text.
+func (p *Program) replaceInLast(kind, from, to string) *Program {
+	out, s := *p, p.last()
+	if s.kind != kind || !strings.Contains(s.sql, from) {
+		return nil
+	}
+	s.sql = strings.Replace(s.sql, from, to, 1)
+	out.stages = append(without(p.stages, len(p.stages)-1), s)
+	return &out
 }
 
 // withoutEagerJoin applies if an input stays open, and Flink has joined windows over the results of

@@ -81,7 +81,7 @@ func runWeir(t *testing.T, p *Program) ([]string, *Difference) {
 	for i, marks := range p.watermarks() {
 		s := p.steps[i]
 		if got := n.step(s); n.err != nil {
-			return nil, p.failure("Weir fails", n.err.Error())
+			return nil, p.failure(weirFails, n.err.Error())
 		} else if !got.Equal(marks[s.table]) {
 			return nil, p.failure("the watermark is wrong", got.UTC().String())
 		}
@@ -102,7 +102,7 @@ func runWeir(t *testing.T, p *Program) ([]string, *Difference) {
 		compared = n.rows(query)
 	}
 	if n.err != nil {
-		return nil, p.failure("Weir fails", n.err.Error())
+		return nil, p.failure(weirFails, n.err.Error())
 	}
 	if slices.Sort(emitted); stepwise && !slices.Equal(result, emitted) {
 		return nil, p.difference("the view differs from the query as each result closed", result, emitted)
