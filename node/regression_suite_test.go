@@ -3,7 +3,6 @@ package node_test
 import (
 	"flag"
 	"os"
-	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -22,15 +21,13 @@ func TestRegressionSuite(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var scripts, known []string
+	var scripts []string
 	for line := range strings.Lines(string(list)) {
-		if words := strings.Fields(line); strings.HasPrefix(line, "run ") {
-			scripts = append(scripts, words[1:]...)
-		} else if strings.HasPrefix(line, "known ") {
-			known = append(known, words[1:]...)
+		if !strings.HasPrefix(line, "#") {
+			scripts = append(scripts, strings.Fields(line)...)
 		}
 	}
-	compared, refused, different, ran, stale := 0, 0, 0, 0, slices.Clone(known)
+	compared, reordered, refused := 0, 0, 0
 	for _, name := range scripts {
 		t.Run(name, func(t *testing.T) {
 			tester := newTester(t, node.ServeWithoutConsensus(t, newestVersion), referenceDatabase(t))
@@ -38,21 +35,14 @@ func TestRegressionSuite(t *testing.T) {
 			if err != nil {
 				t.Error(err)
 			}
-			for id, d := range r.Differences {
-				if different++; !slices.Contains(known, id) {
-					t.Errorf("%s: %s", id, d)
-				} else {
-					t.Logf("known %s: %s", id, d)
-				}
-				stale = slices.DeleteFunc(stale, func(k string) bool { return k == id })
+			for _, d := range r.Differences {
+				t.Error(d)
 			}
-			compared, refused, ran = compared+r.Compared, refused+r.Refused, ran+1
+			compared, reordered, refused = compared+r.Compared, reordered+r.Reordered, refused+r.Refused
 		})
 	}
-	if ran == len(scripts) && len(stale) > 0 {
-		t.Errorf("these statements no longer differ, so remove them from the list: %s", stale)
-	}
-	t.Logf("%d statements compared, %d differ, %d refused by Weir alone", compared, different, refused)
+	t.Logf("%d statements compared, %d of them with another order of ties; %d refused by Weir alone",
+		compared, reordered, refused)
 }
 
 func TestRegressionScriptsShowDifferences(t *testing.T) {
@@ -75,5 +65,30 @@ SELECT version();`)},
 	r, err := tester.RunRegression(t.Context(), suite, "one")
 	if err != nil || r.Compared != 10 || r.Refused != 1 || len(r.Differences) != 1 {
 		t.Fatalf("%+v, %v", r, err)
+	}
+}
+
+// A rule for what SQL leaves open must not hide another difference in the same statement, for which
+// the name of a type that Weir lacks stands.
+func TestRegressionRulesAreNarrow(t *testing.T) {
+	const script = `CREATE TABLE t (k int PRIMARY KEY, v int);
+INSERT INTO t VALUES (2, 0), (1, 0);
+SELECT k, row_number() OVER (ORDER BY v), $x FROM t;
+SELECT jsonb_path_query('[{"a": [1]}, {"b": 2}]', '$[*].keyvalue()'), $x;
+CREATE SEQUENCE s;
+SELECT nextval('s') / 0;
+SELECT nextval('s'), $x;
+SELECT last_value, log_cnt, $x FROM s;`
+	const differs = "pg_typeof(pg_typeof(0))::text AS x"
+	for column, want := range map[string][2]int{"1": {1, 0}, differs: {0, 4}} {
+		suite := fstest.MapFS{
+			"sql/test_setup.sql": {},
+			"sql/one.sql":        {Data: []byte(strings.ReplaceAll(script, "$x", column))},
+		}
+		tester := newTester(t, node.ServeWithoutConsensus(t, newestVersion), referenceDatabase(t))
+		r, err := tester.RunRegression(t.Context(), suite, "one")
+		if err != nil || r.Refused != 0 || [2]int{r.Reordered, len(r.Differences)} != want {
+			t.Errorf("%s: %+v, %v", column, r, err)
+		}
 	}
 }

@@ -3,7 +3,6 @@ package sqldiff
 import (
 	"context"
 	"fmt"
-	"hash/crc32"
 	"io/fs"
 	"regexp"
 	"strings"
@@ -13,8 +12,9 @@ import (
 type Regression struct {
 	Compared int // statements that both systems accept
 	Refused  int // statements that Weir alone refuses
-	// Differences describes the results that differ, by a checksum of their statement.
-	Differences map[string]string
+	// Reordered counts the results that PostgreSQL returns only for another order of the input.
+	Reordered   int
+	Differences []string
 }
 
 var (
@@ -29,15 +29,17 @@ var (
 
 // RunRegression runs a script of PostgreSQL's src/test/regress in two empty databases. A statement
 // takes effect only if both systems accept it. Rows are compared without their order, because the
-// scripts often leave ties.
+// scripts often leave ties. unspecified.go has the rules for what else SQL leaves open.
 func (t *Tester) RunRegression(ctx context.Context, suite fs.FS, name string) (Regression, error) {
-	out := Regression{Differences: map[string]string{}}
+	out, sequences := Regression{}, sequenceGaps{t: t, aligned: map[string]string{}}
 	script, err := withFixtures(suite, name)
 	for _, r := range script {
 		if serverSpecific.MatchString(r.sql) {
 			continue
 		}
+		sequences.closeBefore(ctx, r.sql)
 		weir, postgres := t.sendToBoth(ctx, r)
+		sequences.undone = sequences.undone || postgres.err != nil || weir.err != nil
 		switch {
 		case postgres.err != nil && postgres.state() != connectionFailure:
 		case postgres.err != nil:
@@ -48,13 +50,30 @@ func (t *Tester) RunRegression(ctx context.Context, suite fs.FS, name string) (R
 			out.Refused++
 		default:
 			out.Compared++
-			if aspect := compare(weir, postgres, false); aspect != "" && !isUtility(r.sql) {
-				out.Differences[fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(r.sql)))] = fmt.Sprintf(
-					"%s of %s\n  Weir: %v\n  PostgreSQL: %v", aspect, r.sql, weir, postgres)
+			if !isUtility(r.sql) {
+				t.compareRegression(ctx, &out, r.sql, weir, postgres)
 			}
 		}
 	}
 	return out, err
+}
+
+// compareRegression compares the results of a statement that both systems have accepted.
+func (t *Tester) compareRegression(
+	ctx context.Context, out *Regression, sql string, weir, postgres *result,
+) {
+	withoutInternals(sql, weir)
+	withoutInternals(sql, postgres)
+	withWeirTypes(postgres)
+	whole := *weir // compare trims it
+	switch aspect := compare(weir, postgres, false); {
+	case aspect == "":
+	case aspect == "rows" && t.followsFromTies(ctx, sql, whole):
+		out.Reordered++
+	default:
+		out.Differences = append(out.Differences,
+			fmt.Sprintf("%s of %s\n  Weir: %v\n  PostgreSQL: %v", aspect, sql, weir, postgres))
+	}
 }
 
 // isUtility reports whether the command tag of a statement is of no consequence.
