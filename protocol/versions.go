@@ -9,7 +9,7 @@ const (
 	First   uint32 = 1
 	Stable  uint32 = 4
 	Drafted uint32 = 5
-	Draft   uint32 = 8 // draft number of Drafted; 0 once it is frozen
+	Draft   uint32 = 9 // draft number of Drafted; 0 once it is frozen
 )
 
 // OldestWritable is the oldest version on which this release takes new transactions: the one before
