@@ -283,6 +283,7 @@ func (l *life) checkProposals() {
 			l.logf("proposal %d has run", p.id)
 			l.counts["scheduled scripts"]++
 			l.apply(p)
+			l.switchFormulas() // the next script can read what this one has replaced
 		}
 	}
 }

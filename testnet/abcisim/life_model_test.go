@@ -245,7 +245,6 @@ func (l *life) check() {
 	l.observe()
 	l.switchFormulas() // a scheduled script can read a view that has just switched, or replace it
 	l.checkProposals()
-	l.switchFormulas()
 	l.checkJointObjects()
 	l.checkLinks()
 	if snap.Catalog != l.compared {

@@ -110,7 +110,8 @@ type stagedJob struct {
 
 // interference returns a text that changes with everything with which a job may conflict.
 func (l *life) interference(p *provider) string {
-	return fmt.Sprint(p.versions.lines(), l.counts["changed tables"], l.counts["changed privileges"])
+	return fmt.Sprint(p.versions.lines(), l.counts["changed tables"], l.counts["changed privileges"],
+		l.present) // a removal rewrites definitions
 }
 
 func (l *life) beginJob() {
