@@ -108,7 +108,7 @@ func (l *life) attestPeriod(month string) {
 		page, err := verdict.NewStatement(r, file)
 		want := c.invoices[r.Period]
 		if want == nil {
-			if err == nil || !strings.Contains(err.Error(), "before protocol version 5") {
+			if err == nil || !strings.Contains(err.Error(), "closing view of protocol version 4") {
 				l.fatalf("the statement of %s, which has none: %v", r.Period, err)
 			}
 			return

@@ -99,7 +99,7 @@ type clearing struct {
 	// invoices has the periods that were closed with a statement. It is nil while the closing view is
 	// one of version 4.
 	invoices map[string]*invoice
-	// renewing is set while the queries of version 4 are being replaced, which know no settlement.
+	// renewing is set while the queries of version 4 are being replaced. Nothing is settled then.
 	renewing bool
 }
 
@@ -298,11 +298,7 @@ func (m *lifeModel) totals() (all []total) {
 	add("total", "customer eur", sums{}.addAll(due, byCustomer(1)))
 	add("bills_closed", "month customer eur", c.closed)
 	add("bills", "month customer eur", maps.Clone(c.closed).addAll(due, inMonths(c.periods, 0, 1)))
-	open := m.adjustments()
-	if c.renewing {
-		open.addAll(c.settled, inMonths(nil, 0, 1))
-	}
-	add("bills_adjustments", "month customer eur", open)
+	add("bills_adjustments", "month customer eur", m.adjustments())
 	if c.invoices != nil {
 		add("bills_settled", "month customer eur", c.settled)
 	}

@@ -171,9 +171,11 @@ func (l *life) relay() {
 	if l.source == nil {
 		return
 	}
-	if l.awaitsAcceptance(l.linkTo("alpha_daily")) {
+	if k := l.linkTo("alpha_daily"); l.awaitsAcceptance(k) {
 		l.mustExec("alpha", "ALTER STREAM alpha_daily_copy ADD FROM NETWORK self")
-		l.unhashedImports = false
+		l.counts["accepted sources"]++
+	} else if k.State == link.Active && l.counts["accepted sources"] > 0 {
+		l.unhashedImports = false // until then, another replacement needs another acceptance
 	}
 	l.unhashedImports = l.unhashedImports || !l.upgraded()
 	snap, s := l.Snapshot(), l.source

@@ -187,6 +187,9 @@ func (l *life) close(month string) {
 	}
 	if l.counts["closed periods"]++; c.invoices != nil {
 		in := &invoice{l.Height(), lines, l.adjustments(), map[string]int64{}}
+		if c.renewing {
+			in.adjustments = sums{}
+		}
 		in.factors["due"] = l.formulas["due"].at(month)
 		for _, p := range c.providers {
 			in.factors[p.org+"_used"] = l.formulas[p.org+"_used"].at(month)
