@@ -72,7 +72,9 @@ var procedures = map[string]procedure{
 		{"signer", value.Text}, {"recipient", value.Text}, {"signature", value.Text},
 	}},
 	"release_entries": {since: feature.PrivateDatabases, parameters: []procedureParameter{
-		{"database", value.Text}, {"before", value.Int8}, {"base", value.Int8},
+		{"database", value.Text},
+		{"before", value.Int8},
+		{"base", value.Int8},
 		{"erased", value.Bool},
 	}},
 	"ready": {parameters: []procedureParameter{
